@@ -20,9 +20,9 @@ public record ChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
         @Property(value = "Direction of the channel.", required = true, words = "inbound") String channelType,
         @Property(value = "Kind of the channel.", required = true, words = PubSubInboundChannelModel.TYPE) String type,
-        @Property("Name for people.") @Nullable String name,
-        @Property("Description for people.") @Nullable String description,
-        @Property("Category for people.") @Nullable String category,
+        @Property(value = "Name for people.", text = Property.Text.FREE) @Nullable String name,
+        @Property(value = "Description for people.", text = Property.Text.FREE) @Nullable String description,
+        @Property(value = "Category for people.", text = Property.Text.FREE) @Nullable String category,
         @Property("Free for your own use.") @Nullable Object extension,
         @Property(
                         value = "Pub/Sub subscription to read from; a short name belongs to the app's own project.",
@@ -56,13 +56,84 @@ public record ChannelConfig(
                 String deliveryAttemptOutputName,
         @Property("Delivers plain BPMN messages instead of events.") @Nullable BpmnMessageTarget correlation,
         @Property("What happens to a message.") ChannelPolicy policy,
-        @Property("How messages are pulled.") ConsumerSettings consumer) {
+        @Property("How messages are pulled.") ConsumerSettings consumer,
+        @Property("Payload field that takes a dead-lettered message's delivery count.") @Nullable
+                String deadLetterSourceDeliveryCountOutputName,
+        @Property("Payload field that takes a dead-lettered message's source subscription.") @Nullable
+                String deadLetterSourceSubscriptionOutputName,
+        @Property("Payload field that takes the project of that subscription.") @Nullable
+                String deadLetterSourceSubscriptionProjectOutputName,
+        @Property("Payload field that takes a dead-lettered message's original publish time.") @Nullable
+                String deadLetterSourceTopicPublishTimeOutputName) {
 
     /** One subscription, or several: they are in {@code subscriptions} either way. */
     public ChannelConfig {
         subscriptions = subscription != null
                 ? List.of(subscription)
                 : subscriptions == null ? List.of() : List.copyOf(subscriptions);
+    }
+
+    /** With defaults for the components after {@code consumer}. */
+    public ChannelConfig(
+            String key,
+            String channelType,
+            String type,
+            @Nullable String name,
+            @Nullable String description,
+            @Nullable String category,
+            @Nullable Object extension,
+            @Nullable String subscription,
+            List<String> subscriptions,
+            @Nullable ConnectionSettings connection,
+            @Nullable String eventKeyAttribute,
+            @Nullable KeyDetection channelEventKeyDetection,
+            @Nullable TenantDetection channelEventTenantIdDetection,
+            String deserializerType,
+            @Nullable String deserializerDelegateExpression,
+            @Nullable String eventFilterDelegateExpression,
+            @Nullable String payloadExtractorDelegateExpression,
+            @Nullable String eventTransformerDelegateExpression,
+            @Nullable String pipelineDelegateExpression,
+            @Nullable String claimCheckDelegateExpression,
+            @Nullable String messageIdOutputName,
+            @Nullable String publishTimeOutputName,
+            @Nullable String orderingKeyOutputName,
+            @Nullable String deliveryAttemptOutputName,
+            @Nullable BpmnMessageTarget correlation,
+            ChannelPolicy policy,
+            ConsumerSettings consumer) {
+        this(
+                key,
+                channelType,
+                type,
+                name,
+                description,
+                category,
+                extension,
+                subscription,
+                subscriptions,
+                connection,
+                eventKeyAttribute,
+                channelEventKeyDetection,
+                channelEventTenantIdDetection,
+                deserializerType,
+                deserializerDelegateExpression,
+                eventFilterDelegateExpression,
+                payloadExtractorDelegateExpression,
+                eventTransformerDelegateExpression,
+                pipelineDelegateExpression,
+                claimCheckDelegateExpression,
+                messageIdOutputName,
+                publishTimeOutputName,
+                orderingKeyOutputName,
+                deliveryAttemptOutputName,
+                correlation,
+                policy,
+                consumer,
+                null,
+                null,
+                null,
+                null);
     }
 
     /** Flowable's {@code channelEventKeyDetection}. */
@@ -107,7 +178,28 @@ public record ChannelConfig(
                     long maxOutstandingMessages,
             @Property("The same in bytes of message.") ByteSize maxOutstandingBytes,
             @Property(value = "How long the client extends a message's ack deadline.", min = "PT0S", max = "P31D")
-                    Duration maxAckExtension) {}
+                    Duration maxAckExtension,
+            @Property(
+                            value =
+                                    "Open and waiting messages above which pulling pauses until half are left; 0: never.",
+                            min = "0",
+                            max = "2147483647")
+                    long pauseAtBacklog,
+            @Property(
+                            value = "Concurrent deliveries of this channel on each node; 0: no limit.",
+                            min = "0",
+                            max = "256")
+                    int maxConcurrentDeliveries) {
+
+        /** Never pauses, and does not limit concurrent deliveries. */
+        public ConsumerSettings(
+                int parallelPullCount,
+                long maxOutstandingMessages,
+                ByteSize maxOutstandingBytes,
+                Duration maxAckExtension) {
+            this(parallelPullCount, maxOutstandingMessages, maxOutstandingBytes, maxAckExtension, 0, 0);
+        }
+    }
 
     /**
      * What holds for messages of an event: {@code policy.events.KEY}, else {@code policy}.
@@ -120,7 +212,15 @@ public record ChannelConfig(
 
     /** Whether a payload field takes metadata of the message, which differs each time that it is sent. */
     public boolean isMetadata(String field) {
-        return Stream.of(messageIdOutputName, publishTimeOutputName, orderingKeyOutputName, deliveryAttemptOutputName)
+        return Stream.of(
+                        messageIdOutputName,
+                        publishTimeOutputName,
+                        orderingKeyOutputName,
+                        deliveryAttemptOutputName,
+                        deadLetterSourceDeliveryCountOutputName,
+                        deadLetterSourceSubscriptionOutputName,
+                        deadLetterSourceSubscriptionProjectOutputName,
+                        deadLetterSourceTopicPublishTimeOutputName)
                 .anyMatch(field::equals);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.github.flowablepubsub.inbox.Keys;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ public record ChannelPolicy(
                 Cardinality cardinality,
         @Property(
                         value = "Which messages are delivered one at a time, oldest first.",
-                        words = {"correlationKey", "parameter:NAME", "orderingKey", "none"})
+                        words = {"correlationKey", "strict", "parameter:NAME", "orderingKey", "none"})
                 String order,
         @Property("Recognising duplicates.") DeduplicationPolicy deduplication,
         @Property("Waiting for a subscription.") BufferPolicy buffer,
@@ -66,7 +67,24 @@ public record ChannelPolicy(
                             words = {"none", "correlationKey", "attribute:NAME", "payload:NAME"})
                     String key,
             @Property(value = "How long rows of finished messages are kept to recognise duplicates.", min = "PT10M")
-                    Duration window) {}
+                    Duration window,
+            @Property("What becomes of a message with a known key and another body.") OnConflict onConflict) {
+
+        /** Conflicts are parked. */
+        public DeduplicationPolicy(String key, Duration window) {
+            this(key, window, OnConflict.PARK);
+        }
+    }
+
+    /** What becomes of a message with a known deduplication key and another body. */
+    public enum OnConflict {
+        /** It is stored and parked. */
+        @JsonProperty("park")
+        PARK,
+        /** It is acked and logged, but not stored. */
+        @JsonProperty("ignore")
+        IGNORE
+    }
 
     /** How long a message may wait for its subscription. */
     public record BufferPolicy(
@@ -112,7 +130,31 @@ public record ChannelPolicy(
             @Property("What becomes of a message whose time to live ends without a receiver.") OnNoMatch onNoMatch,
             @Property("Whether parked messages are dead-letter jobs of the engine, too.") boolean deadLetterJob,
             @Property("Whether messages arrive parked, as is right for those of a dead-letter topic.")
-                    boolean onArrival) {}
+                    boolean onArrival,
+            @Property("Replaces onNoMatch for messages whose event has no definition.") OnNoMatch onUnknownEvent,
+            @Property("Whether later messages of a key pass a parked one; not per event.")
+                    LaterMessages laterMessages) {
+
+        /** Unless it is set, {@code onUnknownEvent} follows {@code onNoMatch}. */
+        public ParkingPolicy {
+            onUnknownEvent = Objects.requireNonNullElse(onUnknownEvent, onNoMatch);
+        }
+
+        /** Unknown events follow {@code onNoMatch}, and later messages continue. */
+        public ParkingPolicy(OnNoMatch onNoMatch, boolean deadLetterJob, boolean onArrival) {
+            this(onNoMatch, deadLetterJob, onArrival, onNoMatch, LaterMessages.CONTINUE);
+        }
+    }
+
+    /** Whether later messages of a key pass a parked one. */
+    public enum LaterMessages {
+        /** They are delivered. */
+        @JsonProperty("continue")
+        CONTINUE,
+        /** They wait until it is delivered, discarded or deleted. */
+        @JsonProperty("wait")
+        WAIT
+    }
 
     /** What becomes of a message without a receiver. */
     public enum OnNoMatch {

@@ -56,7 +56,7 @@ public record MessageKeys(
         Object key =
                 switch (order) {
                     case "none" -> null;
-                    case "correlationKey" -> Keys.correlationKey(values);
+                    case "correlationKey", "strict" -> Keys.correlationKey(values);
                     default -> values.get(nameIn(order));
                 };
         return key == null ? "" : ofTenant(event) + key;

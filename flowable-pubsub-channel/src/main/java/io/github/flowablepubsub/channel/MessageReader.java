@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.XMLConstants;
@@ -77,6 +78,24 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
      * @throws RuntimeException when the database failed: nothing is known about the message then
      */
     public Reading read(RegisteredChannel channel, Incoming message) {
+        return read(channel, message, eventKey -> {});
+    }
+
+    /**
+     * Reads a message, and reports the verdict of the channel's filter.
+     *
+     * @param retained gets the event key as soon as the filter has passed the message; not called without a filter
+     */
+    public Reading read(RegisteredChannel channel, Incoming message, Consumer<String> retained) {
+        return readSafely(channel, message, retained);
+    }
+
+    /** Reads a message that has passed the channel's filter before, without asking the filter again. */
+    public Reading readUnfiltered(RegisteredChannel channel, Incoming message) {
+        return readSafely(channel, message, null);
+    }
+
+    private Reading readSafely(RegisteredChannel channel, Incoming message, @Nullable Consumer<String> retained) {
         try {
             byte[] body = message.body();
             Event event = new Event(
@@ -85,7 +104,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
                     Collections.unmodifiableMap(message.attributes()));
             if (channel.config().pipelineDelegateExpression() == null
                     && channel.pipeline() instanceof DefaultInboundEventProcessingPipeline<?> pipeline) {
-                return read(pipeline, channel, event, message);
+                return read(pipeline, channel, event, message, retained);
             }
             return events(channel.pipeline().run(channel.model(), event), channel, message);
         } catch (RuntimeException | StackOverflowError e) {
@@ -106,18 +125,20 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             DefaultInboundEventProcessingPipeline<T> pipeline,
             RegisteredChannel channel,
             Event event,
-            Incoming message) {
+            Incoming message,
+            @Nullable Consumer<String> retained) {
         ChannelConfig config = channel.config();
         FlowableEventInfo<T> info =
                 new FlowableEventInfoImpl<>(event, parse(pipeline, config, event.getBody()), channel.model());
         String key = eventKey(pipeline, config.eventKeyAttribute(), info);
-        if (config.eventFilterDelegateExpression() != null) {
+        if (retained != null && config.eventFilterDelegateExpression() != null) {
             @SuppressWarnings("unchecked")
             InboundEventFilter<T> filter =
                     beans.find(config.key(), config.eventFilterDelegateExpression(), InboundEventFilter.class);
             if (!filter.retain(key, info)) {
                 return new Reading.Filtered();
             }
+            retained.accept(key);
         }
         InboundEventTenantDetector<T> tenants = pipeline.getInboundEventTenantDetector();
         String tenantId = tenants == null ? "" : tenants.detectTenantId(info);
@@ -205,6 +226,18 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         values.put(channel.publishTimeOutputName(), message.publishedAt().toInstant());
         values.put(channel.orderingKeyOutputName(), message.orderingKey());
         values.put(channel.deliveryAttemptOutputName(), message.attributes().get(DELIVERY_ATTEMPT));
+        values.put(
+                channel.deadLetterSourceDeliveryCountOutputName(),
+                message.attributes().get("CloudPubSubDeadLetterSourceDeliveryCount"));
+        values.put(
+                channel.deadLetterSourceSubscriptionOutputName(),
+                message.attributes().get("CloudPubSubDeadLetterSourceSubscription"));
+        values.put(
+                channel.deadLetterSourceSubscriptionProjectOutputName(),
+                message.attributes().get("CloudPubSubDeadLetterSourceSubscriptionProject"));
+        values.put(
+                channel.deadLetterSourceTopicPublishTimeOutputName(),
+                message.attributes().get("CloudPubSubDeadLetterSourceTopicPublishTime"));
         values.remove(null); // what the channel does not name
         EventModel model = values.isEmpty() ? null : definitions.modelOf(event);
         if (model == null) {

@@ -34,6 +34,7 @@ import java.lang.annotation.Target;
 
     /** Kinds of text. */
     enum Text {
+        FREE("(?s).*", "text"),
         ANY("(?s)\\s*\\S.*", "text that is not blank"),
         KEY("(?s)(?=\\s*\\S).{1,255}", "text that is not blank, of at most 255 characters"),
         /** Flowable's own; <code>${...}</code> in it is no placeholder. */

@@ -5,11 +5,13 @@ import static io.github.flowablepubsub.channel.ChannelConfigReader.MAPPER;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.github.flowablepubsub.channel.Property.Text;
 import io.github.flowablepubsub.inbox.Keys;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -172,6 +174,10 @@ final class PropertyCheck {
                 add(path + "." + key, event.getValue(), "is not the key of an event; placeholders are for values only");
             } else if (!event.getValue().isNull()) {
                 good.set(key, section(path + "." + key, event.getValue(), ChannelPolicy.class, OF_AN_EVENT));
+                require(
+                        !event.getValue().path("parking").hasNonNull("laterMessages"),
+                        path + "." + key + ".parking.laterMessages",
+                        "can't differ between events; set policy.parking.laterMessages");
             }
         });
         return good;
@@ -207,8 +213,9 @@ final class PropertyCheck {
         if (isText(property) && resolved.isTextual() && text.isEmpty()) {
             return null;
         }
-        if (isRight(resolved, property)) {
-            return resolved;
+        JsonNode normal = withoutZeroFraction(resolved, property.getType());
+        if (isRight(normal, property)) {
+            return normal;
         }
         String origin = resolved.equals(value) ? "" : "(resolved to " + printed(resolved, MAX_LENGTH) + ") ";
         String hint = nearest(text, words(property))
@@ -216,6 +223,18 @@ final class PropertyCheck {
                 .orElse("");
         add(path, value, origin + hint + "must be " + allowed(property));
         return null;
+    }
+
+    /** Generators of JSON write whole numbers as {@code 2.0} or {@code 1e3}, too. */
+    private static JsonNode withoutZeroFraction(JsonNode value, Class<?> type) {
+        if ((type != int.class && type != long.class) || value.asText().length() > MAX_LENGTH) {
+            return value;
+        }
+        try {
+            return LongNode.valueOf(new BigDecimal(value.asText()).longValueExact());
+        } catch (ArithmeticException | NumberFormatException notWhole) {
+            return value;
+        }
     }
 
     private static boolean isRight(JsonNode value, RecordComponent property) {
