@@ -5,21 +5,30 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
 
 /**
  * Creates, upgrades, checks and drops the inbox tables with the engine's own, under its {@code database-schema-update} rules, with
- * a schema version of its own in {@code ACT_GE_PROPERTY}.
+ * two numbers of its own in {@code ACT_GE_PROPERTY}. The version names the oldest jar that can run on the tables. The revision
+ * counts additive changes, which older jars ignore. {@code docs/api.md} describes how to add one.
  */
 public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {
 
-    /** Version that this jar works with. */
+    /** Released jars refuse a higher version, so raising it rules out rolling deploys and rollbacks. */
     static final int VERSION = 4;
 
+    /** The last additive change that this jar needs. */
+    static final int REVISION = 1;
+
     private static final String COMPONENT = "pubsub";
+    private static final String REVISE = "revise";
     private static final String VERSION_PROPERTY = "pubsub.schema.version";
+    private static final String REVISION_PROPERTY = "pubsub.schema.revision";
     private static final String TABLE = "FLW_PUBSUB_INBOX";
 
     private final AbstractEngineConfiguration engine;
@@ -48,10 +57,28 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
                     + (found == 0 ? "are missing" : "have schema version " + found) + ", this jar needs version "
                     + VERSION
                     + ", and database-schema-update is false. Run the script " + script(found)
-                    + " from the flowable-pubsub-channel jar"
-                    + (found > 0 && found + 1 < VERSION ? " and those after it" : "")
+                    + " from the flowable-pubsub-channel jar" + (found > 0 ? " and those after it" : "")
                     + ", or set database-schema-update to true.");
         }
+        List<String> missing = missingRevisions();
+        if (!missing.isEmpty()) {
+            throw new FlowableException("The Pub/Sub channel's tables need schema revision " + REVISION
+                    + ", and database-schema-update is false. Run " + String.join(", then ", missing)
+                    + " from the flowable-pubsub-channel jar, or set database-schema-update to true.");
+        }
+    }
+
+    /** The scripts that have yet to run, in order. Empty if a newer jar has added revisions. */
+    private List<String> missingRevisions() {
+        String found = Objects.requireNonNullElse(getProperty(REVISION_PROPERTY), "0");
+        if (!found.matches("[0-9]{1,9}")) {
+            throw new FlowableException("Property " + REVISION_PROPERTY + " in ACT_GE_PROPERTY is " + found
+                    + " instead of a number. Set it to the number of the last revision script that ran.");
+        }
+        String database = getDatabaseConfiguration().getDatabaseType();
+        return IntStream.rangeClosed(Integer.parseInt(found) + 1, REVISION)
+                .mapToObj(revision -> getResourceForDbOperation("upgrade", "revision." + revision, COMPONENT, database))
+                .toList();
     }
 
     /** Reads the version of the tables; 0 when there are none. Refuses one that this jar does not know. */
@@ -100,6 +127,9 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         for (int from = found; from > 0 && from < VERSION; from++) {
             executeSchemaResource("upgrade", COMPONENT, script(from), false);
         }
+        for (String script : missingRevisions()) {
+            executeSchemaResource(REVISE, COMPONENT, script, false);
+        }
     }
 
     @Override
@@ -133,8 +163,12 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
             } else {
                 sql = sql.replaceAll("index (if (?:not )?exists )?FLW_PUBSUB_", "index $1" + prefix + "FLW_PUBSUB_");
             }
-            InputStream prefixed = new ByteArrayInputStream(sql.getBytes(StandardCharsets.UTF_8));
-            super.executeSchemaResource(operation, component, resourceName, prefixed);
+            // Flowable continues a script after a failure, which would record a revision that is incomplete.
+            List<String> parts = operation.equals(REVISE) ? List.of(sql.split("(?<=;)\\R")) : List.of(sql);
+            for (String part : parts) {
+                InputStream prefixed = new ByteArrayInputStream(part.getBytes(StandardCharsets.UTF_8));
+                super.executeSchemaResource(operation, component, resourceName, prefixed);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("Can't read " + resourceName + " from the jar", e);
         }

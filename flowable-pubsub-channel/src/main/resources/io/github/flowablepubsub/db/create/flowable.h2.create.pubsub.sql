@@ -67,3 +67,5 @@ create table FLW_PUBSUB_MATCH_KEY (
 create index FLW_PUBSUB_MATCH_KEY_CONF on FLW_PUBSUB_MATCH_KEY (EVENT_KEY_, CONFIGURATION_, INBOX_ID_);
 
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1);
+delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '1', 1);

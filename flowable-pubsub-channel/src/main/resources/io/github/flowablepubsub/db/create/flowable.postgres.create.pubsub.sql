@@ -42,6 +42,9 @@ create index FLW_PUBSUB_INBOX_DUE on FLW_PUBSUB_INBOX
     (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_)
     where STATE_ in ('OPEN', 'WAITING') and NEXT_ATTEMPT_ is not null;
 create index FLW_PUBSUB_INBOX_STATE on FLW_PUBSUB_INBOX (ID_) where STATE_ = 'PARKED';
+create index FLW_PUBSUB_INBOX_PARKED on FLW_PUBSUB_INBOX
+    (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, PUBLISHED_AT_, ID_)
+    where STATE_ = 'PARKED' and ORDER_KEY_ is not null;
 create index FLW_PUBSUB_INBOX_KEY on FLW_PUBSUB_INBOX (CORRELATION_KEY_, ID_);
 create index FLW_PUBSUB_INBOX_DONE on FLW_PUBSUB_INBOX
     (CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_) where FINISHED_AT_ is not null;
@@ -71,3 +74,5 @@ create table FLW_PUBSUB_MATCH_KEY (
 create index FLW_PUBSUB_MATCH_KEY_CONF on FLW_PUBSUB_MATCH_KEY (EVENT_KEY_, CONFIGURATION_, INBOX_ID_);
 
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1);
+delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '1', 1);
