@@ -6,6 +6,8 @@ import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ArchiveHook;
+import io.github.flowablepubsub.inbox.StoreHook;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * instead. A setter refuses a value out of range with an {@link IllegalArgumentException} that names the property and what is
  * allowed.
  */
-public final class PubSubSettings {
+public final class PubSubSettings extends DeprecatedSettings {
 
     PubSubConnection connection = PubSubConnection.fromEnvironment();
     boolean autoStart = true;
@@ -31,6 +33,7 @@ public final class PubSubSettings {
     boolean retentionEnabled = true;
     Duration retentionInterval = Duration.ofMinutes(1);
     boolean showPayload;
+    long maxMessageMemory;
 
     @Nullable
     String consoleUrl;
@@ -41,6 +44,8 @@ public final class PubSubSettings {
     List<InboxListener> listeners = List.of();
     Measures measures = Measures.NONE;
     Tracing tracing = Tracing.NONE;
+    List<StoreHook> storeHooks = List.of();
+    List<ArchiveHook> archiveHooks = List.of();
 
     /** How to reach Pub/Sub; by default as the environment says, see {@link PubSubConnection#fromEnvironment()}. */
     public PubSubSettings setConnection(PubSubConnection connection) {
@@ -157,6 +162,28 @@ public final class PubSubSettings {
     /** Puts the correlation of a message into the trace of its publisher. */
     public PubSubSettings setTracing(Tracing tracing) {
         this.tracing = tracing;
+        return this;
+    }
+
+    /** Called in this order in the transaction that stores messages. */
+    public PubSubSettings setStoreHooks(List<StoreHook> storeHooks) {
+        this.storeHooks = List.copyOf(storeHooks);
+        return this;
+    }
+
+    /** Called in this order before finished messages lose their bodies. */
+    public PubSubSettings setArchiveHooks(List<ArchiveHook> archiveHooks) {
+        this.archiveHooks = List.copyOf(archiveHooks);
+        return this;
+    }
+
+    /** Bytes of message bodies that this node holds at once, over all channels; 0, the default, for an eighth of the maximum heap. */
+    public PubSubSettings setMaxMessageMemory(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("flowable.pubsub.max-message-memory is " + bytes
+                    + " bytes, allowed: a positive size, or 0 for an eighth of the maximum heap");
+        }
+        this.maxMessageMemory = bytes;
         return this;
     }
 

@@ -4,8 +4,10 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +65,26 @@ public sealed interface InboxEvent {
      *
      * @param by who took it out of the way; null when the plugin parked it
      */
-    record Parked(Message message, Reason reason, @Nullable String by) implements InboxEvent {}
+    record Parked(Message message, Reason reason, @Nullable String by) implements InboxEvent {
+
+        /** Parked by the plugin. */
+        public Parked(Message message, Reason reason) {
+            this(message, reason, null);
+        }
+    }
 
     /**
      * A message is tried again as if it were new: through {@code PubSubInboxService}, or as its dead-letter job was moved.
      *
      * @param by who did it; null where that is not known, as of a job
      */
-    record Repaired(Message message, @Nullable String by) implements InboxEvent {}
+    record Repaired(Message message, @Nullable String by) implements InboxEvent {
+
+        /** Repaired by an unknown actor. */
+        public Repaired(Message message) {
+            this(message, null);
+        }
+    }
 
     /**
      * A message was dropped on purpose; its row stays for the deduplication window.
@@ -86,7 +100,40 @@ public sealed interface InboxEvent {
      *
      * @param subscriptions two or more; of very many a part
      */
-    record DoubleSubscription(String eventKey, List<Subscription> subscriptions) implements InboxEvent {}
+    record DoubleSubscription(String eventKey, List<Subscription> subscriptions) implements InboxEvent {
+
+        /** @deprecated use {@link Subscription#configuration()}, which is the same for all of them */
+        @Deprecated
+        public String configuration() {
+            return subscriptions.get(0).configuration();
+        }
+
+        /** @deprecated use {@link #subscriptions()} */
+        @Deprecated
+        public List<Receiver> receivers() {
+            return subscriptions.stream()
+                    .map(each -> new Receiver(
+                            each.definition(),
+                            Objects.requireNonNullElse(each.tenantId(), ""),
+                            each.instance(),
+                            each.execution(),
+                            each.activity(),
+                            each.businessKey(),
+                            each.since()))
+                    .toList();
+        }
+    }
+
+    /** @deprecated use {@link Subscription} */
+    @Deprecated
+    record Receiver(
+            String definition,
+            String tenantId,
+            @Nullable String instance,
+            @Nullable String execution,
+            @Nullable String activity,
+            @Nullable String businessKey,
+            @Nullable Instant since) {}
 
     /**
      * A channel can't receive messages: Pub/Sub can't be reached or refuses the subscription, or the database takes none. It goes on

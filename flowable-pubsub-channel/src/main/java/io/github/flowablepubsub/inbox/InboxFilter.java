@@ -101,4 +101,39 @@ public record InboxFilter(
                 ? null
                 : "%" + errorText.toLowerCase(Locale.ROOT).replaceAll("([!%_])", "!$1") + "%";
     }
+
+    /** @deprecated use {@link #withStates(Collection)} */
+    @Deprecated
+    public InboxFilter withStates(MessageState... others) {
+        return with(List.of(others), channelKey, reason, correlationKey);
+    }
+
+    /** @deprecated use the constructor */
+    @Deprecated
+    public InboxFilter withChannel(@Nullable String channelKey, @Nullable String channelTenantId) {
+        return new InboxFilter(
+                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+    }
+
+    /** @deprecated use the constructor */
+    @Deprecated
+    public InboxFilter withKeys(
+            @Nullable String eventKey, @Nullable String correlationKey, @Nullable String messageId) {
+        return new InboxFilter(
+                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+    }
+
+    /** @deprecated use the constructor */
+    @Deprecated
+    public InboxFilter withOlderThan(@Nullable Duration olderThan) {
+        return new InboxFilter(
+                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+    }
+
+    /** @deprecated use the constructor */
+    @Deprecated
+    public InboxFilter withErrorText(@Nullable String errorText) {
+        return new InboxFilter(
+                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+    }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
 import java.time.OffsetDateTime;
+import org.apache.ibatis.annotations.AutomapConstructor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param alarmedAt when it raised the alarm of {@code policy.buffer.alarmAfter}, null while it has not
  * @param finishedBy who repaired, parked or discarded it by hand, null when nobody did
  * @param error what happened last; see {@link Reason#withoutPayload}
+ * @param jobId id of its dead-letter job, null when it has none
  */
 public record InboxMessage(
         Long id,
@@ -41,7 +43,67 @@ public record InboxMessage(
         @Nullable String finishedBy,
         @Nullable String error,
         Boolean cleared,
+        @Nullable String jobId,
         OffsetDateTime now) {
+
+    @AutomapConstructor
+    public InboxMessage {}
+
+    /** Without a job. */
+    public InboxMessage(
+            Long id,
+            String channelKey,
+            String channelTenantId,
+            String tenantId,
+            String messageId,
+            @Nullable String eventKey,
+            @Nullable String correlationKey,
+            String orderKey,
+            @Nullable String orderingKey,
+            MessageState state,
+            @Nullable String reason,
+            Integer attempts,
+            Integer duplicates,
+            OffsetDateTime publishedAt,
+            OffsetDateTime receivedAt,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
+            @Nullable OffsetDateTime failedSince,
+            @Nullable OffsetDateTime waitingSince,
+            @Nullable OffsetDateTime alarmedAt,
+            @Nullable OffsetDateTime finishedAt,
+            @Nullable String finishedBy,
+            @Nullable String error,
+            Boolean cleared,
+            OffsetDateTime now) {
+        this(
+                id,
+                channelKey,
+                channelTenantId,
+                tenantId,
+                messageId,
+                eventKey,
+                correlationKey,
+                orderKey,
+                orderingKey,
+                state,
+                reason,
+                attempts,
+                duplicates,
+                publishedAt,
+                receivedAt,
+                nextAttempt,
+                expiresAt,
+                failedSince,
+                waitingSince,
+                alarmedAt,
+                finishedAt,
+                finishedBy,
+                error,
+                cleared,
+                null,
+                now);
+    }
 
     public ChannelId channel() {
         return new ChannelId(channelKey, channelTenantId);

@@ -109,6 +109,12 @@ public interface OperatorMapper {
     /** Locks those of these rows that are finished and that nobody else holds; one that was opened again is not among them. */
     List<Finished> lockFinished(Collection<Long> ids);
 
+    /** Reads those of these messages that still have their bodies. */
+    List<InboxMessage> uncleared(Collection<Long> ids);
+
+    /** Changes no row. Without an update of its own, MyBatis does not roll back what a hook writes through JDBC. */
+    int markSessionDirty();
+
     /** Clears bodies, attributes, and errors, which may quote them, of rows that are locked. */
     int clear(Collection<Long> ids);
 

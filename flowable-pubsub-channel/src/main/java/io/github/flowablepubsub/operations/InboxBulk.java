@@ -13,5 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record InboxBulk(int done, int others, List<RepairResult> examples, @Nullable Long next) {
 
-    static final int MAX_EXAMPLES = 20;
+    public static final int MAX_EXAMPLES = 20;
+
+    /** @deprecated always false, because a bulk operation does not wait for the relay; {@link #next()} says whether more is left */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean stalled() {
+        return false;
+    }
 }

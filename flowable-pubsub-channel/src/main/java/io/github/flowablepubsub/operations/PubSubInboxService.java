@@ -200,11 +200,12 @@ public final class PubSubInboxService {
      * Discards what fits, see {@link #discard}, the newest first: those that an older one holds back would be delivered before their
      * turn came.
      *
-     * @param before {@link InboxBulk#next()} of the call before, {@link Long#MAX_VALUE} for the first one; only messages with smaller
+     * @param before {@link InboxBulk#next()} of the call before, {@link Long#MAX_VALUE} or 0 for the first one; only messages with smaller
      *     ids are discarded
      */
     public InboxBulk discardAll(InboxFilter filter, long before, int max, String actor, String why) {
-        return all(filter, before, max, true, seen -> repair.discard(seen, actor, why, BULK_PATIENCE));
+        long from = before == 0 ? Long.MAX_VALUE : before;
+        return all(filter, from, max, true, seen -> repair.discard(seen, actor, why, BULK_PATIENCE));
     }
 
     /** Goes page by page: what it keeps in memory does not grow with the messages. */

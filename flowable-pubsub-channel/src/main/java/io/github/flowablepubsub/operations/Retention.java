@@ -1,8 +1,11 @@
 package io.github.flowablepubsub.operations;
 
+import com.google.common.base.Ticker;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.HookCalls;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.OperatorMapper.Finished;
@@ -33,11 +36,24 @@ public final class Retention {
     private static final Duration LANE_AGE = Duration.ofDays(1);
 
     private final InboxTransactions transactions;
+    private final List<ArchiveHook> hooks;
+    private final Ticker ticker;
+    private final Map<ChannelId, ArchiveRetries> retries = new HashMap<>();
     /** Nodes that start together should not do the same at the same time. */
     private long lanesAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(LANES_EVERY.toNanos());
 
     public Retention(InboxTransactions transactions) {
+        this(transactions, List.of());
+    }
+
+    public Retention(InboxTransactions transactions, List<ArchiveHook> hooks) {
+        this(transactions, hooks, Ticker.systemTicker());
+    }
+
+    Retention(InboxTransactions transactions, List<ArchiveHook> hooks, Ticker ticker) {
         this.transactions = transactions;
+        this.hooks = hooks;
+        this.ticker = ticker;
     }
 
     /**
@@ -104,15 +120,32 @@ public final class Retention {
     }
 
     private int batch(ChannelId channel, int cleared, Duration age, BiConsumer<InboxSession, List<Finished>> work) {
-        return transactions.call(session -> {
-            List<Long> ids = session.operators().finished(channel, cleared, TimeUnit.MICROSECONDS.convert(age), BATCH);
-            List<Finished> locked =
-                    ids.isEmpty() ? List.of() : session.operators().lockFinished(ids);
-            if (!locked.isEmpty()) {
-                work.accept(session, locked);
-            }
-            return locked.size();
-        });
+        long micros = TimeUnit.MICROSECONDS.convert(age);
+        if (cleared == WITH_BODY && !hooks.isEmpty()) {
+            return archiveBatch(channel, micros, work);
+        }
+        return transactions.call(
+                session -> lockAndApply(session, session.operators().finished(channel, cleared, micros, BATCH), work));
+    }
+
+    private synchronized int archiveBatch(
+            ChannelId channel, long micros, BiConsumer<InboxSession, List<Finished>> work) {
+        BiConsumer<InboxSession, List<Finished>> archive =
+                (session, finished) -> HookCalls.archive(hooks, session, ids(finished));
+        ArchiveRetries ofChannel = retries.computeIfAbsent(channel, id -> new ArchiveRetries(id, ticker));
+        List<Long> due = transactions.call(
+                session -> session.operators().finished(channel, WITH_BODY, micros, ofChannel.rowsToRead()));
+        return ofChannel.archive(
+                due, ids -> transactions.call(session -> lockAndApply(session, ids, archive.andThen(work))));
+    }
+
+    private static int lockAndApply(
+            InboxSession session, List<Long> ids, BiConsumer<InboxSession, List<Finished>> work) {
+        List<Finished> locked = ids.isEmpty() ? List.of() : session.operators().lockFinished(ids);
+        if (!locked.isEmpty()) {
+            work.accept(session, locked);
+        }
+        return locked.size();
     }
 
     private void tidyLanes(ChannelId channel) {

@@ -14,7 +14,11 @@
             <include refid="pubsub.micros"><property name="column" value="i.WAITING_SINCE_"/></include> WAITING_SINCE_,
             <include refid="pubsub.micros"><property name="column" value="i.ALARMED_AT_"/></include> ALARMED_AT_,
             <include refid="pubsub.micros"><property name="column" value="i.FINISHED_AT_"/></include> FINISHED_AT_,
-            i.FINISHED_BY_, i.LAST_ERROR_, i.CLEARED_, <include refid="pubsub.clock"/> NOW_
+            i.FINISHED_BY_, i.LAST_ERROR_, i.CLEARED_,
+        case when i.STATE_ = 'PARKED' then (
+            select j.ID_ from ${prefix}ACT_RU_DEADLETTER_JOB j
+            where j.CORRELATION_ID_ = concat('flwpubsub', lpad(concat(i.ID_, ''), 19, '0')) limit 1) end JOB_ID_,
+        <include refid="pubsub.clock"/> NOW_
         from ${prefix}FLW_PUBSUB_INBOX i
     </sql>
 
@@ -189,6 +193,16 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
         order by ID_ for update skip locked
     </select>
+
+    <select id="uncleared" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="inboxMessage"/> where i.CLEARED_ = 0 and i.ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        order by i.ID_
+    </select>
+
+    <update id="markSessionDirty">
+        update ${prefix}FLW_PUBSUB_INBOX set CLEARED_ = 0 where ID_ is null
+    </update>
 
     <update id="clear">
         update ${prefix}FLW_PUBSUB_INBOX

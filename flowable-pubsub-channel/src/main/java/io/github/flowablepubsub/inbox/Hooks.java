@@ -1,0 +1,26 @@
+package io.github.flowablepubsub.inbox;
+
+import java.util.List;
+
+/** @deprecated use {@code PubSubSettings.setStoreHooks} and {@code setArchiveHooks} */
+@Deprecated
+public record Hooks(StoreHook store, ArchiveHook archive) {
+
+    public static final Hooks NONE = new Hooks(StoreHook.NONE, ArchiveHook.NONE);
+
+    /** Several of each, called in order. */
+    public static Hooks of(List<StoreHook> store, List<ArchiveHook> archive) {
+        StoreHook storeAll = (messages, connection) -> {
+            for (StoreHook hook : store) {
+                hook.storing(messages, connection);
+            }
+        };
+        ArchiveHook archiveAll = (messages, connection) -> {
+            for (ArchiveHook hook : archive) {
+                hook.archive(messages, connection);
+            }
+        };
+        return new Hooks(
+                store.isEmpty() ? StoreHook.NONE : storeAll, archive.isEmpty() ? ArchiveHook.NONE : archiveAll);
+    }
+}

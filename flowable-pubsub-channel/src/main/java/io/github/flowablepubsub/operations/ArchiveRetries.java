@@ -1,0 +1,142 @@
+package io.github.flowablepubsub.operations;
+
+import com.google.common.base.Ticker;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.DatabaseFailures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps messages that an archive hook fails for from blocking the other messages of their channel. Failures are remembered on this
+ * node only. Not thread safe.
+ */
+final class ArchiveRetries {
+
+    private static final Logger log = LoggerFactory.getLogger(Retention.class);
+
+    private static final Duration FIRST_DELAY = Duration.ofMinutes(1);
+    private static final Duration MAX_DELAY = Duration.ofHours(1);
+    private static final int MAX_REMEMBERED = 10_000;
+
+    /** After so many failing messages in a row the hook itself is assumed to be broken. */
+    private static final int MAX_CONSECUTIVE_FAILURES = 10;
+
+    private record Backoff(Duration delay, long endNanos) {}
+
+    private final ChannelId channel;
+    private final Ticker ticker;
+    private final Map<Long, Backoff> failedRows = CacheBuilder.newBuilder()
+            .maximumSize(MAX_REMEMBERED)
+            .<Long, Backoff>build()
+            .asMap();
+    private @Nullable Backoff channelBackoff;
+    private int consecutiveFailures;
+
+    ArchiveRetries(ChannelId channel, Ticker ticker) {
+        this.channel = channel;
+        this.ticker = ticker;
+    }
+
+    /** How many due rows to read so that a whole batch of them has not failed before. */
+    int rowsToRead() {
+        return Retention.BATCH + failedRows.size();
+    }
+
+    /**
+     * Archives one batch of the due rows, then retries failed rows one by one. Returns how many rows it dealt with.
+     *
+     * @param transaction archives rows, and returns how many it could lock
+     */
+    int archive(List<Long> due, ToIntFunction<List<Long>> transaction) {
+        List<Long> fresh = new ArrayList<>();
+        Map<Long, Backoff> retries = new HashMap<>();
+        for (Long id : due) {
+            Backoff backoff = failedRows.get(id);
+            if (backoff == null && fresh.size() < Retention.BATCH) {
+                fresh.add(id);
+            } else if (backoff != null && hasEnded(backoff)) {
+                retries.put(id, backoff);
+            }
+        }
+        int rows = archiveOrSplit(fresh, transaction);
+        // The longest overdue first, or the same failing rows would use up every round.
+        retries.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Backoff::endNanos)))
+                .forEachOrdered(retry -> archiveOrSplit(List.of(retry.getKey()), transaction));
+        return rows;
+    }
+
+    private int archiveOrSplit(List<Long> ids, ToIntFunction<List<Long>> transaction) {
+        if (ids.isEmpty() || !hasEnded(channelBackoff) || Thread.currentThread().isInterrupted()) {
+            return 0;
+        }
+        try {
+            int rows = transaction.applyAsInt(ids);
+            ids.forEach(failedRows::remove);
+            channelBackoff = null;
+            consecutiveFailures = 0;
+            return rows;
+        } catch (RuntimeException e) {
+            log.debug("Can't archive rows {}", ids, e);
+            if (DatabaseFailures.isDatabasesFault(e)) {
+                pauseChannel(e);
+                return 0;
+            }
+            if (ids.size() == 1) {
+                postpone(ids.get(0), e);
+                return 1;
+            }
+            int half = ids.size() / 2;
+            return archiveOrSplit(ids.subList(0, half), transaction)
+                    + archiveOrSplit(ids.subList(half, ids.size()), transaction);
+        }
+    }
+
+    private void postpone(long id, RuntimeException failure) {
+        Backoff backoff = after(failedRows.get(id));
+        failedRows.put(id, backoff);
+        log.warn(
+                "Can't archive row {} of channel {}: {}. It keeps its body and is retried in {}. Check the ArchiveHook;"
+                        + " the stack trace is logged at DEBUG",
+                id,
+                channel,
+                DatabaseFailures.exceptionNames(failure),
+                backoff.delay());
+        if (++consecutiveFailures == MAX_CONSECUTIVE_FAILURES) {
+            pauseChannel(failure);
+        }
+    }
+
+    private void pauseChannel(RuntimeException failure) {
+        channelBackoff = after(channelBackoff);
+        consecutiveFailures = 0;
+        log.warn(
+                "Archiving of channel {} is paused for {}: {}. Finished messages keep their bodies. Check the ArchiveHook"
+                        + " and the databases that it uses",
+                channel,
+                channelBackoff.delay(),
+                DatabaseFailures.exceptionNames(failure));
+    }
+
+    private Backoff after(@Nullable Backoff previous) {
+        Duration delay = FIRST_DELAY;
+        if (previous != null) {
+            delay = Comparators.min(previous.delay().multipliedBy(2), MAX_DELAY);
+        }
+        return new Backoff(delay, ticker.read() + delay.toNanos());
+    }
+
+    private boolean hasEnded(@Nullable Backoff backoff) {
+        return backoff == null || ticker.read() - backoff.endNanos() >= 0;
+    }
+}
