@@ -1,4 +1,5 @@
 package io.github.flowablepubsub.starter;
+import io.github.flowablepubsub.operations.InboxBulk;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.inbox.InboxFilter;
@@ -41,6 +42,7 @@ public class InboxEndpoint {
     private final PubSubEngineConfigurator plugin;
     private final InboxParameters parameters;
     private final InboxViews views;
+    private final DiscardCursors discardCursors = new DiscardCursors();
 
     /**
      * @param service of this app
@@ -176,17 +178,17 @@ public class InboxEndpoint {
             @Nullable String actor) {
         InboxFilter filter = parameters.filter(
                 state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
-        if ((action.equals("retry") ? before : after) != null) {
+        if (before != null && (action.equals("retry") || after != null)) {
             throw new IllegalArgumentException("A retry goes on with after, a discard with before");
         }
+
         int most = InboxParameters.max(max, DEFAULT_MAX);
         String who = actor(login, actor);
         return InboxViews.bulk(
                 switch (action) {
                     case "retry" -> service.retryAll(filter, Objects.requireNonNullElse(after, 0L), most, who);
                     case "discard" ->
-                        service.discardAll(
-                                filter, Objects.requireNonNullElse(before, Long.MAX_VALUE), most, who, given(why));
+                        discard(filter, discardCursors.before(filter, before, after), most, who, given(why));
                     default -> throw InboxParameters.unknown(action, List.of("retry", "discard"));
                 });
     }
@@ -233,6 +235,12 @@ public class InboxEndpoint {
     private static String actor(SecurityContext login, @Nullable String actor) {
         String user = user(login);
         return user == null ? given(actor) : user;
+    }
+
+    private InboxBulk discard(InboxFilter filter, long before, int max, String actor, String why) {
+        InboxBulk bulk = service.discardAll(filter, before, max, actor, why);
+        discardCursors.returned(filter, bulk.next());
+        return bulk;
     }
 
     private static @Nullable String user(SecurityContext login) {

@@ -82,6 +82,7 @@ record InboxViews(boolean showPayload) {
         put(view, "alarmedAt", message.alarmedAt());
         put(view, "finishedAt", message.finishedAt());
         put(view, "by", message.finishedBy());
+        put(view, "job", message.jobId());
         boolean all = showPayload || message.error() == null;
         put(view, "error", all ? message.error() : Reason.reported(message.id(), message.reason(), message.error()));
         return view;
@@ -181,11 +182,13 @@ record InboxViews(boolean showPayload) {
                 view(result), result instanceof Done ? WebEndpointResponse.STATUS_OK : CONFLICT);
     }
 
+    @SuppressWarnings("deprecation") // clients still read "stalled"
     static Map<String, Object> bulk(InboxBulk bulk) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("done", bulk.done());
         view.put("others", bulk.others());
         view.put("examples", bulk.examples().stream().map(InboxViews::view).toList());
+        view.put("stalled", bulk.stalled());
         put(view, "next", bulk.next());
         return view;
     }

@@ -7,7 +7,9 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,6 +59,8 @@ public class PubSubAutoConfiguration {
             ObjectProvider<InboxListener> listeners,
             ObjectProvider<Measures> measures,
             ObjectProvider<Tracing> tracing,
+            ObjectProvider<StoreHook> storeHooks,
+            ObjectProvider<ArchiveHook> archiveHooks,
             ApplicationEventPublisher applicationEvents) {
         PubSubConnection connection = new PubSubConnection(
                 firstSet(
@@ -78,6 +82,8 @@ public class PubSubAutoConfiguration {
                 .setFailureClassifier(first(classifiers.orderedStream().toList()))
                 .setListeners(Stream.concat(listeners.orderedStream(), Stream.of(applicationEvents::publishEvent))
                         .toList())
+                .setStoreHooks(storeHooks.orderedStream().toList())
+                .setArchiveHooks(archiveHooks.orderedStream().toList())
                 .setMeasures(measures.getIfUnique(() -> Measures.NONE))
                 .setTracing(tracing.getIfUnique(() -> Tracing.NONE)));
     }

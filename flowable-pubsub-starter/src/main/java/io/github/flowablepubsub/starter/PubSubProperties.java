@@ -7,7 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Settings of the Pub/Sub channel.
@@ -27,6 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param health what the health contributor says of the inbox table
  * @param policy defaults for {@code policy} in channel files, with the same names and values
  * @param consumer defaults for {@code consumer} in channel files, with the same names and values
+ * @param maxMessageMemory bytes of message bodies that this node holds at once, over all channels; by default an eighth of the
+ *     maximum heap
  */
 @ConfigurationProperties(prefix = "flowable.pubsub", ignoreUnknownFields = false)
 public record PubSubProperties(
@@ -41,7 +45,42 @@ public record PubSubProperties(
         @DefaultValue Admin admin,
         @NestedConfigurationProperty @DefaultValue HealthProperties health,
         @DefaultValue Map<String, String> policy,
-        @DefaultValue Map<String, String> consumer) {
+        @DefaultValue Map<String, String> consumer,
+        @Nullable DataSize maxMessageMemory) {
+
+    /** The constructor that Spring Boot binds. */
+    @ConstructorBinding
+    public PubSubProperties {}
+
+    /** With the default memory limit. */
+    public PubSubProperties(
+            boolean enabled,
+            @Nullable String projectId,
+            @Nullable String emulatorHost,
+            @Nullable String endpoint,
+            Duration stopTimeout,
+            Subscriber subscriber,
+            Relay relay,
+            Retention retention,
+            Admin admin,
+            HealthProperties health,
+            Map<String, String> policy,
+            Map<String, String> consumer) {
+        this(
+                enabled,
+                projectId,
+                emulatorHost,
+                endpoint,
+                stopTimeout,
+                subscriber,
+                relay,
+                retention,
+                admin,
+                health,
+                policy,
+                consumer,
+                null);
+    }
 
     /** What of it the plugin needs. */
     PubSubSettings toSettings() {
@@ -50,6 +89,7 @@ public record PubSubProperties(
         consumer.forEach((name, value) -> channelDefaults.put("consumer." + name, value));
         return new PubSubSettings()
                 .setStopTimeout(stopTimeout)
+                .setMaxMessageMemory(maxMessageMemory == null ? 0 : maxMessageMemory.toBytes())
                 .setSubscriberEnabled(subscriber.enabled())
                 .setDatabasePatience(subscriber.databasePatience())
                 .setMaxSilence(subscriber.maxSilence())

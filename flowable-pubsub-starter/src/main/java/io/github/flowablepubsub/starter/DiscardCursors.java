@@ -1,0 +1,45 @@
+package io.github.flowablepubsub.starter;
+import org.jspecify.annotations.Nullable;
+import io.github.flowablepubsub.inbox.InboxFilter;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Lets older clients continue a bulk discard with {@code after}. A discard runs from the newest message down, so only a cursor that
+ * this node has returned is accepted: with any other id the client means the messages on the other side of it. Thread safe.
+ */
+final class DiscardCursors {
+
+    private static final int REMEMBERED = 100;
+
+    private record Cursor(InboxFilter filter, long next) {}
+
+    private final Deque<Cursor> returned = new ArrayDeque<>();
+
+    synchronized void returned(InboxFilter filter, @Nullable Long next) {
+        if (next != null) {
+            returned.addLast(new Cursor(filter, next));
+        }
+        if (returned.size() > REMEMBERED) {
+            returned.removeFirst();
+        }
+    }
+
+    /** The id below which a request discards. */
+    synchronized long before(InboxFilter filter, @Nullable Long before, @Nullable Long after) {
+        if (before != null) {
+            // The service takes 0 for no bound.
+            return Math.max(before, 1);
+        }
+        if (after == null || after == 0) {
+            return Long.MAX_VALUE;
+        }
+        if (!returned.contains(new Cursor(filter, after))) {
+            throw new IllegalArgumentException(
+                    "after is " + after + ", which is not the next of a discard on this node."
+                            + " A discard runs from the newest message down: continue it with before");
+        }
+        return after;
+    }
+}
