@@ -8,9 +8,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,70 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseFailures {
 
-    /**
-     * The table in {@code docs/failures.md}, row by row: it tells failures of the infrastructure from failures of a process. Of each
-     * link of the chain the first row that fits counts, so exceptions to a class of SQLStates stand before it.
-     */
-    static final String TABLE =
-            """
-            | any | SQLState 40001 | `RACE` | serialization failure, deadlock |
-            | PostgreSQL | SQLState 40P01 | `RACE` | deadlock |
-            | any | SQLState 40002 | `PROCESS` | a constraint was violated at the commit |
-            | MariaDB, MySQL | code 1020 | `RACE` | the record has changed since it was read |
-            | MariaDB, MySQL | code 1205, 1206, 1689, 3572 | `INFRASTRUCTURE` | lock wait timeout, too many locks, NOWAIT |
-            | MariaDB, MySQL | code 1021, 1037, 1038, 1041, 1114 | `INFRASTRUCTURE` | disk or memory full |
-            | MariaDB, MySQL | code 1040, 1129, 1203, 1226, 1637 | `INFRASTRUCTURE` | too many connections or transactions |
-            | MariaDB, MySQL | code 1030, 1180, 3101 | `INFRASTRUCTURE` | storage engine or commit failed |
-            | MariaDB, MySQL | code 1290, 1792, 1836 | `INFRASTRUCTURE` | read-only server or transaction |
-            | MariaDB, MySQL | code 1053, 1927, 4031 | `INFRASTRUCTURE` | server or connection goes down |
-            | MariaDB, MySQL | code 1317, 1969, 3024 | `INFRASTRUCTURE` | statement cancelled or timed out |
-            | any | SQLState 25006 | `INFRASTRUCTURE` | read-only transaction: the server has become a replica |
-            | PostgreSQL | SQLState 25P03, 25P04 | `INFRASTRUCTURE` | transaction timeout, or idle in it for too long |
-            | any | SQLState 55006 | `INFRASTRUCTURE` | object in use |
-            | PostgreSQL | SQLState 55P03 | `INFRASTRUCTURE` | lock not available, lock timeout |
-            | PostgreSQL | SQLState XX001, XX002 | `INFRASTRUCTURE` | data or index corrupted |
-            | H2 | SQLState 90131, 90112 | `RACE` | another transaction has changed or deleted the row |
-            | H2 | SQLState 90007, 90067, 90098, 90121 | `INFRASTRUCTURE` | connection or database closed |
-            | H2 | SQLState 90020, 90135 | `INFRASTRUCTURE` | database in use by another process, or in exclusive mode |
-            | H2 | SQLState 90028, 90030, 90031 | `INFRASTRUCTURE` | input or output failed, database file corrupted |
-            | H2 | SQLState 90097, 90108 | `INFRASTRUCTURE` | database is read-only, out of memory |
-            | any | SQLState 08… | `INFRASTRUCTURE` | connection |
-            | any | SQLState 28… | `INFRASTRUCTURE` | login refused, as while a password is changed |
-            | any | SQLState 40… | `INFRASTRUCTURE` | transaction rolled back |
-            | any | SQLState 53… | `INFRASTRUCTURE` | resources: disk, memory, connections |
-            | any | SQLState 57… | `INFRASTRUCTURE` | operator, shutdown, statement cancelled or timed out |
-            | any | SQLState 58… | `INFRASTRUCTURE` | system: input or output |
-            | any | SQLState HYT… | `INFRASTRUCTURE` | timeout of a lock (H2), a statement or a connection |
-            | any | SQLState 22… | `PROCESS` | data that the process wrote: out of range, too long, not a number |
-            | any | SQLState 23… | `PROCESS` | constraint of the process's tables |
-            | any | SQLState 42… | `PROCESS` | statement of the process: syntax, table, column, right |
-            | any | `java.sql.SQLTransactionRollbackException` | `RACE` | deadlock or serialization failure |
-            | any | `java.sql.SQLTransientException` | `INFRASTRUCTURE` | connection, pool (HikariCP) or statement timed out |
-            | any | `java.sql.SQLRecoverableException` | `INFRASTRUCTURE` | connection lost |
-            | any | `java.sql.SQLNonTransientConnectionException` | `INFRASTRUCTURE` | connection can't be opened or was closed |
-            | any | `org.flowable.common.engine.api.FlowableOptimisticLockingException` | `RACE` | the instance was changed |
-            | any | `org.hibernate.StaleStateException` | `RACE` | optimistic locking of the app's own entities |
-            | any | `jakarta.persistence.OptimisticLockException` | `RACE` | optimistic locking of the app's own entities |
-            | any | `jakarta.persistence.PessimisticLockException` | `INFRASTRUCTURE` | lock not available |
-            | any | `jakarta.persistence.LockTimeoutException` | `INFRASTRUCTURE` | lock timeout |
-            | any | `org.springframework.dao.OptimisticLockingFailureException` | `RACE` | optimistic locking |
-            | any | `org.springframework.dao.TransientDataAccessException` | `INFRASTRUCTURE` | lock or resource |
-            | any | `org.springframework.dao.DataAccessResourceFailureException` | `INFRASTRUCTURE` | connection |
-            | any | `org.springframework.dao.RecoverableDataAccessException` | `INFRASTRUCTURE` | connection |
-            | any | `org.springframework.transaction.CannotCreateTransactionException` | `INFRASTRUCTURE` | no connection |
-            | any | `java.lang.InterruptedException` | `INFRASTRUCTURE` | this node stops |
-            | any | `java.nio.channels.ClosedByInterruptException` | `INFRASTRUCTURE` | this node stops |
-            """;
-
     /** What to do when {@link #breaksConnection}. */
     public static final String TOO_LARGE =
             "The database ends the connection over this statement, which may be too large."
                     + " With MariaDB and MySQL set max_allowed_packet to 32 MB or more";
 
-    private static final List<Rule> RULES = TABLE.lines().map(Rule::of).toList();
-
-    /** SQLStates with which MariaDB and MySQL give a code of their own. */
-    private static final Set<String> WITH_CODE = Set.of("HY000", "HY001", "70100", "42000");
+    /** SQLStates of a connection that could not be established. */
+    private static final Set<String> NOT_CONNECTED = Set.of("08001", "08004");
 
     /** None; or missing table, column or right (42), database (3D), schema (3F), login (28), connection (08). */
     private static final String DATABASES_FAULT = ".?|(42|3D|3F|28|08).*";
@@ -95,33 +36,8 @@ public final class DatabaseFailures {
 
     private DatabaseFailures() {}
 
-    /** A row of the table. Its values are SQLStates or their beginnings, codes, or the name of a class, which may not be there. */
-    private record Rule(String sign, List<String> values, FailureKind kind) {
-
-        static Rule of(String row) {
-            String[] cells = row.split(" ?\\| ?", -1);
-            String sign = cells[2].startsWith("`") ? "type" : cells[2].substring(0, cells[2].indexOf(' '));
-            String values = cells[2].replaceFirst("^(SQLState|code) ", "").replaceAll("[`…]", "");
-            return new Rule(sign, List.of(values.split(", ", -1)), FailureKind.valueOf(cells[3].replace("`", "")));
-        }
-
-        boolean fits(Throwable link) {
-            return switch (sign) {
-                case "SQLState" -> values.stream().anyMatch(state(link)::startsWith);
-                case "code" ->
-                    link instanceof SQLException sql
-                            && WITH_CODE.contains(state(link))
-                            && values.contains(String.valueOf(sql.getErrorCode()));
-                default ->
-                    Stream.<Class<?>>iterate(link.getClass(), Objects::nonNull, Class::getSuperclass)
-                            .anyMatch(type -> values.contains(type.getName()));
-            };
-        }
-    }
-
     private static String state(Throwable link) {
-        String state = link instanceof SQLException sql ? sql.getSQLState() : null;
-        return state == null ? "" : state;
+        return FailureRule.sqlState(link);
     }
 
     /** Says whose fault it is. The innermost cause that is not {@code PROCESS} decides; one that no row names is {@code PROCESS}. */
@@ -138,19 +54,33 @@ public final class DatabaseFailures {
 
     private static FailureKind kindOf(Throwable link) {
         FailureKind orElse = isOfPool(link) ? FailureKind.INFRASTRUCTURE : FailureKind.PROCESS;
-        return RULES.stream()
-                .filter(rule -> rule.fits(link))
+        return FailureRule.ALL.stream()
+                .filter(rule -> rule.matches(link))
                 .findFirst()
-                .map(Rule::kind)
+                .map(FailureRule::kind)
                 .orElse(orElse);
     }
 
     /** A pool that has no connection says so in words of its own, without an SQLState. */
     private static boolean isOfPool(Throwable link) {
-        return link instanceof SQLException
-                && state(link).isEmpty()
-                && Arrays.stream(link.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("getConnection"));
+        return link instanceof SQLException && state(link).isEmpty() && isFromConnecting(link);
+    }
+
+    private static boolean isFromConnecting(Throwable link) {
+        return NOT_CONNECTED.contains(state(link))
+                || (link instanceof SQLException
+                        && Arrays.stream(link.getStackTrace())
+                                .anyMatch(frame -> frame.getMethodName().equals("getConnection")));
+    }
+
+    /** Whether the JVM ran out of memory, which says nothing about the message that happened to be in progress. */
+    public static boolean isOutOfMemory(Throwable failure) {
+        return chain(failure).stream().anyMatch(OutOfMemoryError.class::isInstance);
+    }
+
+    /** Whether the application's libraries do not fit together. */
+    public static boolean isLinkageError(Throwable failure) {
+        return chain(failure).stream().anyMatch(LinkageError.class::isInstance);
     }
 
     /** A failure and what caused it, outermost first, with the further exceptions of a statement batch. */
@@ -176,6 +106,9 @@ public final class DatabaseFailures {
      * again first.
      */
     public static boolean breaksConnection(Throwable failure) {
+        if (chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
+            return false; // no statement was sent
+        }
         return chain(failure).stream().anyMatch(link -> {
             Throwable cause = link.getCause();
             return link instanceof SQLException
@@ -195,6 +128,11 @@ public final class DatabaseFailures {
                 || chain(failure).stream()
                         .anyMatch(link ->
                                 link instanceof SQLException && state(link).matches(DATABASES_FAULT));
+    }
+
+    /** Whether the database cannot store a value, for example in its character set: SQLState class 22. */
+    public static boolean refusesValue(Throwable failure) {
+        return chain(failure).stream().anyMatch(link -> state(link).startsWith("22"));
     }
 
     /** Whether a unique key was violated: SQLState 23505, and 23000 on databases that are less precise. */
@@ -232,6 +170,10 @@ public final class DatabaseFailures {
         if (failure instanceof SQLException) {
             return state(failure).matches("(22|23|HY).*");
         }
-        return !(failure instanceof EOFException || failure.getClass().getName().startsWith("java.net."));
+        return !(failure instanceof EOFException
+                || failure instanceof OutOfMemoryError
+                || failure instanceof IncompatibleClassChangeError
+                || failure instanceof ClassNotFoundException
+                || failure.getClass().getName().startsWith("java.net."));
     }
 }

@@ -10,7 +10,7 @@
       Oracle takes '' for null, so it also needs another value for "no tenant"
     * its name in "databases" and a variant of each fragment, here
     * its scripts in create/ and drop/, beside this file
-    * the codes of its failures in DatabaseFailures.TABLE, as far as they are not standard SQLStates: others count as the process's
+    * the codes of its failures in FailureRule.ALL, as far as they are not standard SQLStates: others count as the process's
     * a server in the tests' package testdb, and a subclass of each of their contracts, such as InboxContract
 -->
 <mapper namespace="pubsub">

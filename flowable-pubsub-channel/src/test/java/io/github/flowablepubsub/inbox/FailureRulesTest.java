@@ -1,11 +1,17 @@
 package io.github.flowablepubsub.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.base.Joiner;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
+import java.sql.DriverManager;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
@@ -14,6 +20,7 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
@@ -138,6 +145,50 @@ class FailureRulesTest {
     @Test
     void theDocumentHasEveryRule() throws IOException {
         assertThat(Files.readString(Path.of("../docs/failures.md")))
-                .contains("|---|---|---|---|\n" + DatabaseFailures.TABLE + "\n");
+                .contains("|---|---|---|---|\n"
+                        + FailureRule.ALL.stream()
+                                .map(rule -> "| %s | `%s` | %s |\n".formatted(sign(rule), rule.kind(), rule.meaning()))
+                                .collect(Collectors.joining())
+                        + "\n");
+    }
+
+    /** As when a database proxy accepts the connection, and closes it. */
+    @ParameterizedTest
+    @CsvSource({"08001", "08004"})
+    void aConnectionThatEndsWhileItIsOpenedIsInfrastructure(String state) {
+        assertThat(DatabaseFailures.kind(new SQLException("failed", state, new EOFException())))
+                .isEqualTo(FailureKind.INFRASTRUCTURE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql", "mariadb"})
+    void aProxyThatAcceptsAndClosesIsInfrastructure(String driver) throws IOException {
+        try (ServerSocket proxy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> {
+                        try {
+                            while (true) {
+                                proxy.accept().close();
+                            }
+                        } catch (IOException e) {
+                            // The test is over.
+                        }
+                    })
+                    .start();
+            Throwable failure = catchThrowable(() -> DriverManager.getConnection(
+                    "jdbc:" + driver + "://127.0.0.1:" + proxy.getLocalPort() + "/db", "app", ""));
+            assertThat(DatabaseFailures.kind(failure)).isEqualTo(FailureKind.INFRASTRUCTURE);
+        }
+    }
+
+    private static String sign(FailureRule rule) {
+        if (rule instanceof FailureRule.BySqlState states) {
+            return states.database() + " | SQLState "
+                    + states.prefixes().stream()
+                            .map(state -> state.length() < 5 ? state + "…" : state)
+                            .collect(Collectors.joining(", "));
+        } else if (rule instanceof FailureRule.ByMySqlCode codes) {
+            return "MariaDB, MySQL | code " + Joiner.on(", ").join(codes.codes());
+        }
+        return "any | `" + ((FailureRule.ByType) rule).className() + "`";
     }
 }
