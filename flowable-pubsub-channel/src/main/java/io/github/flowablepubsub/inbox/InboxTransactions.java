@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.inbox;
 
+import com.google.common.base.Throwables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.ibatis.builder.xml.XMLMapperBuilder;
@@ -15,7 +17,9 @@ import org.apache.ibatis.type.JdbcType;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs work in an engine command of its own: one transaction, with the engine's connection, so that inbox rows and
@@ -86,20 +90,37 @@ public final class InboxTransactions {
      * <p>Never swallow an exception of the engine inside {@code work}: half of its effects would be committed.
      */
     public <T> T call(Function<InboxSession, T> work) {
-        return commandExecutor.execute(NEW_TRANSACTION, context -> {
-            DbSqlSession session = context.getSession(DbSqlSession.class);
-            readCommitted(session);
-            try {
-                return work.apply(new InboxSession(session, listener));
-            } catch (FlowableException e) {
-                throw e;
-            } catch (RuntimeException e) {
-                // The engine would log it as an error with its stack; our callers judge and log it.
-                FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
-                quiet.setLogged(false);
-                throw quiet;
+        AtomicReference<@Nullable CommandContext> command = new AtomicReference<>();
+        try {
+            return commandExecutor.execute(NEW_TRANSACTION, context -> {
+                command.set(context);
+                return apply(work, context);
+            });
+        } catch (RuntimeException thrown) {
+            // When the rollback fails too, as on a broken connection, Spring throws that in place of the cause.
+            CommandContext failed = command.get();
+            Throwable cause = failed == null ? null : failed.getException();
+            if (cause != null && !DatabaseFailures.chain(thrown).contains(cause)) {
+                cause.addSuppressed(thrown);
+                Throwables.throwIfUnchecked(cause);
             }
-        });
+            throw thrown;
+        }
+    }
+
+    private <T> T apply(Function<InboxSession, T> work, CommandContext context) {
+        DbSqlSession session = context.getSession(DbSqlSession.class);
+        readCommitted(session);
+        try {
+            return work.apply(new InboxSession(session, listener));
+        } catch (FlowableException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            // The engine would log it as an error with its stack; our callers judge and log it.
+            FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
+            quiet.setLogged(false);
+            throw quiet;
+        }
     }
 
     /** Under REPEATABLE READ a look after the lane's lock would see the rows as they were before it. */

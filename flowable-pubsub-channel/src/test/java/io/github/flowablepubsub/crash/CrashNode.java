@@ -4,6 +4,7 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
 import java.util.Map;
@@ -27,9 +28,11 @@ final class CrashNode implements AutoCloseable {
 
     final ProcessEngine engine;
     final PubSubRuntime pubsub;
+    private final Runnable stop;
 
-    private CrashNode(ProcessEngine engine, PubSubRuntime pubsub) {
-        this.engine = engine;
+    private CrashNode(Host.Running running, PubSubRuntime pubsub) {
+        this.engine = running.engine();
+        this.stop = running.stop();
         this.pubsub = pubsub;
     }
 
@@ -80,7 +83,7 @@ final class CrashNode implements AutoCloseable {
         configuration.setCustomMybatisMappers(Set.of(LedgerMapper.class));
         PubSubEngineConfigurator configurator = new PubSubEngineConfigurator(settings);
         configuration.addConfigurator(configurator);
-        return new CrashNode(configuration.buildProcessEngine(), configurator.runtime());
+        return new CrashNode(Host.CURRENT.start(configuration, configurator), configurator.runtime());
     }
 
     /** The first node of a database: makes the ledger and deploys channel, event and processes. */
@@ -120,6 +123,6 @@ final class CrashNode implements AutoCloseable {
 
     @Override
     public void close() {
-        engine.close();
+        stop.run();
     }
 }

@@ -21,9 +21,11 @@ public final class Node implements AutoCloseable {
 
     public final ProcessEngine engine;
     public final PubSubRuntime pubsub;
+    private final Runnable stop;
 
-    private Node(ProcessEngine engine, PubSubRuntime pubsub) {
-        this.engine = engine;
+    private Node(Host.Running running, PubSubRuntime pubsub) {
+        this.engine = running.engine();
+        this.stop = running.stop();
         this.pubsub = pubsub;
     }
 
@@ -47,7 +49,7 @@ public final class Node implements AutoCloseable {
         PubSubEngineConfigurator configurator = new PubSubEngineConfigurator(settings);
         configuration.addConfigurator(configurator);
         more.accept(configuration);
-        return new Node(configuration.buildProcessEngine(), configurator.runtime());
+        return new Node(Host.CURRENT.start(configuration, configurator), configurator.runtime());
     }
 
     public EventRepositoryService events() {
@@ -81,6 +83,6 @@ public final class Node implements AutoCloseable {
 
     @Override
     public void close() {
-        engine.close();
+        stop.run();
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.testdb;
 
+import io.github.flowablepubsub.lab.Host;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -66,7 +67,12 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
     }
 
     private PooledDataSource pool(UnpooledDataSource connections) {
-        PooledDataSource pool = new PooledDataSource(connections);
+        PooledDataSource pool = new PooledDataSource(connections) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return Host.CURRENT.poolsConnections() ? connections.getConnection() : super.getConnection();
+            }
+        };
         pool.setPoolMaximumActiveConnections(hostile ? Hostility.CONNECTIONS : CONNECTIONS);
         pool.setPoolMaximumIdleConnections(CONNECTIONS);
         if (hostile) {

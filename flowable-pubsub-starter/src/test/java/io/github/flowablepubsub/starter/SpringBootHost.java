@@ -1,0 +1,61 @@
+package io.github.flowablepubsub.starter;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.lab.Host;
+import java.util.Set;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.spring.SpringProcessEngineConfiguration;
+import org.flowable.spring.boot.EngineConfigurationConfigurer;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** Runs the channel's failure and outage tests as most users run: the starter, Spring's transaction manager and HikariCP. */
+public final class SpringBootHost implements Host {
+    @Override
+    public Running start(ProcessEngineConfigurationImpl wanted, PubSubEngineConfigurator plugin) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(TestApp.App.class)
+                .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.main.banner-mode=off",
+                        "logging.level.root=warn",
+                        "logging.level.io.github.flowablepubsub=info",
+                        "flowable.check-process-definitions=false",
+                        "flowable.eventregistry.deploy-resources=false",
+                        "flowable.cmmn.deploy-resources=false",
+                        "flowable.async-executor-activate=" + wanted.isAsyncExecutorActivate())
+                .initializers((GenericApplicationContext beans) -> register(beans, wanted, plugin))
+                .run();
+        return new Running(context.getBean(ProcessEngine.class), context::close);
+    }
+
+    private static void register(
+            GenericApplicationContext beans, ProcessEngineConfigurationImpl wanted, PubSubEngineConfigurator plugin) {
+        beans.registerBean(PubSubEngineConfigurator.class, () -> plugin);
+        beans.registerBean(HikariDataSource.class, () -> {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setDataSource(wanted.getDataSource());
+            return pool;
+        });
+        if (wanted.getBeans() != null) {
+            wanted.getBeans().forEach((name, bean) -> beans.getBeanFactory().registerSingleton(name.toString(), bean));
+        }
+        beans.registerBean(Mappers.class, () -> new Mappers(wanted.getCustomMybatisMappers()));
+    }
+
+    private record Mappers(Set<Class<?>> mappers)
+            implements EngineConfigurationConfigurer<SpringProcessEngineConfiguration> {
+        @Override
+        public void configure(SpringProcessEngineConfiguration engine) {
+            engine.setCustomMybatisMappers(mappers);
+        }
+    }
+
+    @Override
+    public boolean poolsConnections() {
+        return true;
+    }
+}
