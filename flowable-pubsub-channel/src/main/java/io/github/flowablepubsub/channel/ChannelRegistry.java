@@ -14,8 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.api.ChannelDefinition;
 import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,9 @@ public final class ChannelRegistry {
 
         /** A channel consumes no more: undeployed, or others took its subscriptions. */
         void channelGone(ChannelId channel);
+
+        /** All changes were reported, and {@link #unusable} is up to date. */
+        default void channelsReconciled() {}
     }
 
     private static final Logger log = LoggerFactory.getLogger(ChannelRegistry.class);
@@ -50,6 +55,9 @@ public final class ChannelRegistry {
 
     /** Each subscription with the channel that consumes it. */
     private volatile Map<String, ChannelId> owners = Map.of();
+
+    /** The definitions whose models were read last time, each with its deployment. */
+    private Map<String, String> loaded = Map.of();
 
     /**
      * @param fullName full name of a subscription, so that a short and a full name of the same one are seen as equal
@@ -123,15 +131,17 @@ public final class ChannelRegistry {
      * @return whether a channel is not deployed any more
      * @throws RuntimeException when the database does not answer; nothing has changed then
      */
-    public synchronized boolean reconcile(EventRepositoryService repository) {
+    public synchronized boolean reconcile(EventRegistryEngineConfiguration registry) {
+        EventRepositoryService repository = registry.getEventRepositoryService();
+        List<ChannelDefinition> definitions = deployed(repository);
+        evictDeleted(registry, definitions);
         Map<ChannelId, RegisteredChannel> deployed = new LinkedHashMap<>();
         Map<ChannelId, Set<String>> files = new HashMap<>();
         Map<ChannelId, String> failed = new HashMap<>();
-        for (ChannelDefinition definition : deployed(repository)) {
+        for (ChannelDefinition definition : definitions) {
             ChannelId id = new ChannelId(definition.getKey(), Objects.requireNonNullElse(definition.getTenantId(), ""));
             try {
-                PubSubInboundChannelModel model =
-                        (PubSubInboundChannelModel) repository.getChannelModelById(definition.getId());
+                PubSubInboundChannelModel model = model(registry, definition);
                 ChannelConfig config = model.config;
                 if (config != null) {
                     files.put(id, names(config));
@@ -146,6 +156,9 @@ public final class ChannelRegistry {
                 if (DatabaseFailures.isDatabasesFault(e)) {
                     throw e;
                 }
+                if (isDeleted(repository, definition.getId())) {
+                    continue; // since the query above
+                }
                 failed.put(id, String.valueOf(e.getMessage()));
                 find(id).ifPresent(known -> deployed.put(id, known.consuming(names(known.config()))));
             }
@@ -155,6 +168,55 @@ public final class ChannelRegistry {
         named = Map.copyOf(files);
         update(deployed);
         return undeployed;
+    }
+
+    /** Reading a model while its deployment is being deleted puts it back into Flowable's caches, with its events. */
+    private void evictDeleted(EventRegistryEngineConfiguration registry, List<ChannelDefinition> current) {
+        Map<String, String> deployments = current.stream()
+                .collect(Collectors.toMap(ChannelDefinition::getId, ChannelDefinition::getDeploymentId));
+        loaded.forEach((definition, deployment) -> {
+            if (!deployments.containsKey(definition) && isDeleted(registry.getEventRepositoryService(), definition)) {
+                evict(registry, deployment);
+            }
+        });
+        loaded = deployments;
+    }
+
+    private static void evict(EventRegistryEngineConfiguration registry, String deployment) {
+        for (var entry : List.copyOf(registry.getChannelDefinitionCache().getAll())) {
+            if (deployment.equals(entry.getChannelDefinitionEntity().getDeploymentId())) {
+                registry.getDeploymentManager().removeChannelDefinitionFromCache(entry.getChannelDefinitionEntity());
+            }
+        }
+        for (var entry : List.copyOf(registry.getEventDefinitionCache().getAll())) {
+            if (deployment.equals(entry.getEventDefinitionEntity().getDeploymentId())) {
+                registry.getEventDefinitionCache()
+                        .remove(entry.getEventDefinitionEntity().getId());
+            }
+        }
+    }
+
+    /** In a command of our own, because Flowable logs the failure of its own as an error. */
+    private static PubSubInboundChannelModel model(
+            EventRegistryEngineConfiguration registry, ChannelDefinition definition) {
+        return registry.getCommandExecutor().execute(context -> {
+            try {
+                return (PubSubInboundChannelModel)
+                        registry.getEventRepositoryService().getChannelModelById(definition.getId());
+            } catch (RuntimeException e) {
+                FlowableException quiet = new FlowableException(e.getMessage(), e);
+                quiet.setLogged(false);
+                throw quiet;
+            }
+        });
+    }
+
+    private static boolean isDeleted(EventRepositoryService repository, String definitionId) {
+        return repository
+                        .createChannelDefinitionQuery()
+                        .channelDefinitionId(definitionId)
+                        .count()
+                == 0;
     }
 
     /** Of type {@code pubsub}, the one deployed last at the end. */
@@ -230,6 +292,7 @@ public final class ChannelRegistry {
                     .filter(id -> !owners.containsValue(id))
                     .forEach(listener::channelGone);
             now.stream().filter(channel -> !before.contains(channel)).forEach(listener::channelAvailable);
+            listener.channelsReconciled();
         }
     }
 }

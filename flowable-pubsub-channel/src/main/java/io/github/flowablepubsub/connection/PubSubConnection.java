@@ -3,9 +3,11 @@ package io.github.flowablepubsub.connection;
 import com.google.api.gax.batching.BatchingSettings;
 import com.google.api.gax.batching.FlowControlSettings;
 import com.google.api.gax.core.CredentialsProvider;
+import com.google.api.gax.core.ExecutorProvider;
 import com.google.api.gax.core.InstantiatingExecutorProvider;
 import com.google.api.gax.core.NoCredentialsProvider;
 import com.google.api.gax.grpc.InstantiatingGrpcChannelProvider;
+import com.google.api.gax.rpc.ClientContext;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
 import com.google.cloud.pubsub.v1.SubscriberShutdownSettings;
@@ -15,6 +17,7 @@ import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminSettings;
 import com.google.cloud.pubsub.v1.stub.GrpcSubscriberStub;
+import com.google.cloud.pubsub.v1.stub.SubscriberStubSettings;
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.grpc.ClientInterceptor;
@@ -105,32 +108,62 @@ public record PubSubConnection(
             int threads,
             MessageReceiver receiver,
             Duration stop) {
+        return subscriberBuilder(subscription, settings, receiver, stop)
+                .setChannelProvider(transport()
+                        .setInterceptorProvider(() -> List.of(streams))
+                        .build())
+                .setCredentialsProvider(credentialsProvider())
+                .setExecutorProvider(InstantiatingExecutorProvider.newBuilder()
+                        .setExecutorThreadCount(threads)
+                        .build())
+                .build();
+    }
+
+    /** Without transport, credentials and executors. */
+    Subscriber.Builder subscriberBuilder(
+            String subscription, ConsumerSettings settings, MessageReceiver receiver, Duration stop) {
         String fullName = fullName(subscription);
         if (!fullName.startsWith("projects/")) {
             throw new IllegalStateException("Subscription " + subscription + " is a short name and no project is known."
                     + " Set flowable.pubsub.project-id (or GOOGLE_CLOUD_PROJECT), or write projects/P/subscriptions/"
                     + subscription + " in the channel.");
         }
-        return Subscriber.newBuilder(fullName, receiver)
-                .setChannelProvider(transport()
-                        .setInterceptorProvider(() -> List.of(streams))
-                        .build())
-                .setCredentialsProvider(credentialsProvider())
+        Client.require();
+        Subscriber.Builder builder = Subscriber.newBuilder(fullName, receiver)
                 .setParallelPullCount(settings.parallelPullCount())
-                .setFlowControlSettings(FlowControlSettings.newBuilder()
-                        .setMaxOutstandingElementCount(settings.maxOutstandingMessages())
-                        .setMaxOutstandingRequestBytes(
-                                settings.maxOutstandingBytes().bytes())
-                        .build())
-                .setExecutorProvider(InstantiatingExecutorProvider.newBuilder()
-                        .setExecutorThreadCount(threads)
-                        .build())
-                .setMaxAckExtensionPeriodDuration(settings.maxAckExtension())
-                .setSubscriberShutdownSettings(SubscriberShutdownSettings.newBuilder()
-                        .setMode(ShutdownMode.WAIT_FOR_PROCESSING)
-                        .setTimeout(stop)
-                        .build())
+                .setFlowControlSettings(flowControl(settings, Long.MAX_VALUE))
+                .setMaxAckExtensionPeriodDuration(settings.maxAckExtension());
+        if (Client.HAS_SHUTDOWN_SETTINGS) {
+            ShutdownTimeout.set(builder, stop);
+        }
+        return builder;
+    }
+
+    static FlowControlSettings flowControl(ConsumerSettings settings, long maxBytes) {
+        return FlowControlSettings.newBuilder()
+                .setMaxOutstandingElementCount(settings.maxOutstandingMessages())
+                .setMaxOutstandingRequestBytes(Math.max(
+                        1, Math.min(maxBytes, settings.maxOutstandingBytes().bytes())))
                 .build();
+    }
+
+    /** Opens a gRPC connection with its credentials, as the client library does for a subscriber. */
+    ClientContext connect(ExecutorProvider background) throws IOException {
+        return ClientContext.create(SubscriberStubSettings.newBuilder()
+                .setTransportChannelProvider(transport().build())
+                .setCredentialsProvider(credentialsProvider())
+                .setBackgroundExecutorProvider(background)
+                .build());
+    }
+
+    /** A class of its own, loaded only with google-cloud-pubsub 1.143.0 or later. Older clients wait without a limit. */
+    private static final class ShutdownTimeout {
+        static void set(Subscriber.Builder builder, Duration timeout) {
+            builder.setSubscriberShutdownSettings(SubscriberShutdownSettings.newBuilder()
+                    .setMode(ShutdownMode.WAIT_FOR_PROCESSING)
+                    .setTimeout(timeout)
+                    .build());
+        }
     }
 
     /** A client that reads the settings of subscriptions. */
@@ -143,11 +176,7 @@ public record PubSubConnection(
 
     /** As the client library's own for subscribers. */
     private InstantiatingGrpcChannelProvider.Builder transport() {
-        if (Client.FAILURE != null) {
-            throw new IllegalStateException(
-                    "Import Google's BOM (com.google.cloud:libraries-bom), the app's libraries don't"
-                            + " fit its client: " + Client.FAILURE);
-        }
+        Client.require();
         InstantiatingGrpcChannelProvider.Builder transport =
                 SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
                         .setMaxInboundMessageSize(MAX_INBOUND_BYTES)
@@ -172,6 +201,16 @@ public record PubSubConnection(
     private static final class Client {
 
         static final @Nullable String FAILURE = load();
+        static final boolean HAS_SHUTDOWN_SETTINGS =
+                Subscriber.class.getResource("SubscriberShutdownSettings.class") != null;
+
+        static void require() {
+            if (FAILURE != null) {
+                throw new IllegalStateException(
+                        "Import Google's BOM (com.google.cloud:libraries-bom), the app's libraries don't"
+                                + " fit its client: " + FAILURE);
+            }
+        }
 
         private static @Nullable String load() {
             try {

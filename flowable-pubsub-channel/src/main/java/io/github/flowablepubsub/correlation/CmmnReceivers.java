@@ -39,6 +39,11 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         return instance == null ? null : instance.getBusinessKey();
     }
 
+    static String definitionKey(EventSubscription subscription) {
+        return CaseDefinitionUtil.getCaseDefinition(subscription.getScopeDefinitionId())
+                .getKey();
+    }
+
     void trigger(EventSubscription waiting, EventInstance event) {
         boolean taken = handleEventSubscription(
                 cmmnEngineConfiguration.getCmmnRuntimeService(),
@@ -67,7 +72,7 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         CaseInstanceQuery query = cmmnEngineConfiguration
                 .getCmmnRuntimeService()
                 .createCaseInstanceQuery()
-                .caseDefinitionKey(findDefinitionKeyById(start.getScopeDefinitionId()))
+                .caseDefinitionKey(definitionKey(start))
                 .caseInstanceReferenceId(unique.getValue())
                 .caseInstanceReferenceType(ReferenceTypes.EVENT_CASE);
         String tenant = Receivers.tenant(start, event);

@@ -17,14 +17,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
-import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.api.EventRegistryEventConsumer;
 import org.flowable.eventregistry.api.EventRegistryProcessingInfo;
 import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.event.FlowableEventRegistryEvent;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
@@ -34,21 +35,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Correlates one message with the event registry's subscriptions of BPMN and CMMN models, or with those of a plain BPMN message
  * where the channel says so: all its receivers, or none. Works within the running engine command: what it does is committed or
- * rolled back with that.
+ * rolled back with that. The channel's filter is not asked: it has passed the message before.
  */
 public class Correlator {
-
-    private static final Set<String> FLOWABLE_CONSUMERS = Set.of("bpmnEventConsumer", "cmmnEventConsumer");
 
     private final Receivers receivers;
     private final MessageReader reader;
     private final EventDefinitions definitions;
     private final Tracing tracing;
-    private final AbstractEngineConfiguration eventRegistry;
+    private final EventRegistryEngineConfiguration eventRegistry;
 
     public Correlator(
             ProcessEngineConfigurationImpl engine,
-            AbstractEngineConfiguration eventRegistry,
+            EventRegistryEngineConfiguration eventRegistry,
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing) {
@@ -62,14 +61,19 @@ public class Correlator {
     /**
      * Looks up and delivers.
      *
+     * @param isNext asked after the look-up, so that it sees every subscription that the look-up saw
      * @param beforeDelivery runs before the claim check, receivers or the app's event consumers are called: a failure after it comes
      *     from there
      * @return what happened; nothing was changed unless it is {@link Outcome#DELIVERED}
      * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
      */
-    public Outcome correlate(RegisteredChannel channel, Incoming message, Runnable beforeDelivery) {
+    public Outcome correlate(
+            RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
         return tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
             Found found = findOrLookAgain(channel, message);
+            if (!isNext.getAsBoolean()) {
+                return Outcome.NOT_NEXT;
+            }
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
                 found = find(channel, reader.withBody(channel, message));
@@ -84,7 +88,8 @@ public class Correlator {
         Found found = find(channel, message);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
-            Reading unused = reader.read(channel, message); // loads its event definition, which may count as a change
+            Reading unused =
+                    reader.readUnfiltered(channel, message); // loads its event definition, which may count as a change
             return changes == definitions.changes() ? found : find(channel, message);
         }
         return found;
@@ -106,7 +111,7 @@ public class Correlator {
     }
 
     private Found find(RegisteredChannel channel, Incoming message) {
-        Reading reading = reader.read(channel, message);
+        Reading reading = reader.readUnfiltered(channel, message);
         if (reading instanceof Reading.Events events) {
             return find(events.events(), channel.config());
         } else if (reading instanceof Reading.UnknownEvent unknown) {
@@ -142,6 +147,8 @@ public class Correlator {
         for (Delivery delivery : deliveries) {
             if (receivers.isSuspended(delivery.to())) {
                 return new Found(suspended(delivery, deliveries.size()));
+            } else if (receivers.hasUnsentRequest(delivery.to())) {
+                return new Found(unsentRequest(delivery));
             }
         }
         return new Found(deliveries, unclaimed, null);
@@ -162,6 +169,13 @@ public class Correlator {
                 : model.getCorrelationParameters().stream()
                         .map(EventPayload::getName)
                         .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private Outcome unsentRequest(Delivery delivery) {
+        String detail = "Its receiver has not sent its request yet: "
+                + receivers.details(delivery.to()).describe()
+                + ". The message is delivered when the task's send job succeeds";
+        return new Outcome(Reason.NO_MATCH, detail, delivery.route().awaited(), true);
     }
 
     /** All or none: the others wait, too. */
@@ -220,7 +234,7 @@ public class Correlator {
      */
     private List<EventRegistryEventConsumer> appConsumers() {
         return eventRegistry.getEventRegistryEventConsumers().values().stream()
-                .filter(consumer -> !FLOWABLE_CONSUMERS.contains(consumer.getConsumerKey()))
+                .filter(consumer -> !BypassedExtensions.FLOWABLE_CONSUMERS.containsKey(consumer.getConsumerKey()))
                 .toList();
     }
 
@@ -260,6 +274,8 @@ public class Correlator {
         EventSubscription to = ReceiverSelection.byHand(route.find(), receiver, receivers::details);
         if (receivers.isSuspended(to)) {
             throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
+        } else if (receivers.hasUnsentRequest(to)) {
+            throw new NotReceivingException(receiver + " has not sent its request yet; retry its send job first");
         }
         boolean unused = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
             route.deliver(to);
@@ -279,7 +295,7 @@ public class Correlator {
 
     private Route routeByHand(RegisteredChannel channel, Incoming message) {
         definitions.refresh();
-        if (!(reader.read(channel, message) instanceof Reading.Events events)
+        if (!(reader.readUnfiltered(channel, message) instanceof Reading.Events events)
                 || events.events().size() != 1) {
             throw new NotReceivingException(
                     "The message is not read as one event of a definition that is deployed, as a"
@@ -293,10 +309,30 @@ public class Correlator {
         return route;
     }
 
+    /**
+     * Hands the events of a message that finally has no receiver to Flowable's non-matching event consumer, if the app has one.
+     *
+     * @param beforeConsumer runs first: a failure after it comes from the app's code
+     */
+    public void reportNonMatching(
+            InboxSession session, RegisteredChannel channel, InboxRow message, Runnable beforeConsumer) {
+        var consumer = eventRegistry.getNonMatchingEventConsumer();
+        if (consumer != null
+                && !message.cleared()
+                && reader.readUnfiltered(channel, message.incoming(session)) instanceof Reading.Events read) {
+            beforeConsumer.run();
+            for (EventInstance event : read.events()) {
+                consumer.handleNonMatchingEvent(
+                        new FlowableEventRegistryEvent(event), new EventRegistryProcessingInfo());
+            }
+        }
+    }
+
     /** Says what is known of the key of a message that nobody took. Only looks, at what costs little. */
     public String diagnose(InboxSession session, RegisteredChannel channel, InboxRow message) {
         List<EventInstance> found = List.of();
-        if (!message.cleared() && reader.read(channel, message.incoming()) instanceof Reading.Events events) {
+        if (!message.cleared()
+                && reader.readUnfiltered(channel, message.incoming(session)) instanceof Reading.Events events) {
             found = events.events();
         }
         return new NoMatchDiagnosis(receivers).describe(session, message, found);

@@ -11,11 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it was not delivered; null when every receiver that the cardinality allows was moved
  * @param detail for whoever has to deal with it
  * @param awaited what wakes it if it waits; null when it was not looked up, or need not wait
+ * @param receiverPending its receiver is there but not ready, so the message does not expire
  */
-public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited) {
+public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending) {
+
+    /** Nothing was done, because an older message of its key goes first. */
+    public static final Outcome NOT_NEXT = new Outcome(Reason.HELD_BACK, "an older message of its key goes first");
 
     /** Every receiver that the cardinality allows was moved. */
     public static final Outcome DELIVERED = new Outcome(null, "", null);
+
+    public Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited) {
+        this(reason, detail, awaited, false);
+    }
 
     /** Of a message that does not wait. */
     public Outcome(Reason reason, String detail) {

@@ -11,6 +11,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ import org.flowable.engine.runtime.ActivityInstance;
 import org.flowable.engine.runtime.ProcessInstance;
 import org.flowable.engine.runtime.ProcessInstanceQuery;
 import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.constant.EventConstants;
 import org.flowable.eventregistry.impl.consumer.CorrelationKey;
 import org.flowable.eventsubscription.api.EventSubscription;
@@ -88,12 +90,19 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return processEngineConfiguration;
     }
 
-    /** Correlation keys of the parameters that have a value: one per subset. */
+    /** Correlation keys: one per subset of the parameters. As in Flowable a part may be blank, but here not all of them. */
     Collection<CorrelationKey> correlationKeys(EventInstance event) {
-        return generateCorrelationKeys(MessageKeys.present(event));
+        Collection<EventPayloadInstance> present = MessageKeys.present(event);
+        Collection<EventPayloadInstance> all = event.getCorrelationParameterInstances();
+        if (all.size() == present.size() || all.size() > RegistryRoute.MAX_PARAMETERS) {
+            return generateCorrelationKeys(present);
+        }
+        return generateCorrelationKeys(all).stream()
+                .filter(key -> !Collections.disjoint(key.getParameterInstances(), present))
+                .toList();
     }
 
-    /** The key of all parameters that have a value; there must be one. */
+    /** The key of all parameters; one must have a value. */
     CorrelationKey wholeKey(EventInstance event) {
         return getCorrelationKeyWithAllParameters(correlationKeys(event), event);
     }
@@ -140,8 +149,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     private String definitionKey(EventSubscription subscription) {
         return isCase(subscription)
-                ? cases().findDefinitionKeyById(subscription.getScopeDefinitionId())
-                : findDefinitionKeyById(subscription.getProcessDefinitionId());
+                ? CmmnReceivers.definitionKey(subscription)
+                : ProcessDefinitionUtil.getProcessDefinition(subscription.getProcessDefinitionId())
+                        .getKey();
     }
 
     /** Loads what a person wants to know of a subscription. */
@@ -191,6 +201,25 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 .getProcessDefinitionEntityManager()
                 .findById(subscription.getProcessDefinitionId());
         return definition != null && definition.isSuspended();
+    }
+
+    /** Whether it is a triggerable send-event task whose job has not run. Triggered now, it would never send its request. */
+    boolean hasUnsentRequest(EventSubscription subscription) {
+        String execution = subscription.getExecutionId();
+        return execution != null
+                && awaitsReply(execution)
+                && !InboxSession.of(Context.getCommandContext())
+                        .engine()
+                        .sendJobs(execution)
+                        .isEmpty();
+    }
+
+    static boolean awaitsReply(String executionId) {
+        ExecutionEntity execution =
+                CommandContextUtil.getExecutionEntityManager().findById(executionId);
+        return execution != null
+                && execution.getCurrentFlowElement() instanceof SendEventServiceTask task
+                && task.isTriggerable();
     }
 
     /**
@@ -280,23 +309,38 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     /** What a unique start gives its instance as reference; null when it is none. */
     private @Nullable CorrelationKey uniqueKey(EventSubscription start, EventInstance event) {
+        return isUniqueStart(start) ? wholeKey(event) : null;
+    }
+
+    boolean isUniqueStart(EventSubscription start) {
+        if (execution(start) != null) {
+            return false;
+        }
         String configured = isCase(start)
                 ? cases().getStartCorrelationConfiguration(start)
                 : getStartCorrelationConfiguration(start);
-        return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured)
-                ? wholeKey(event)
-                : null;
+        return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured);
     }
 
     /** Id of the definition that the instance of a unique start has; null when none is running. */
     private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique) {
+        String running = runningWithReference(start, event, unique);
+        Collection<EventPayloadInstance> present = MessageKeys.present(event);
+        if (running != null || present.size() == unique.getParameterInstances().size()) {
+            return running;
+        }
+        // Instances that release 9ca2565 started have a reference without the blank parts.
+        return runningWithReference(start, event, new CorrelationKey(generateCorrelationKey(present), present));
+    }
+
+    private @Nullable String runningWithReference(EventSubscription start, EventInstance event, CorrelationKey unique) {
         if (isCase(start)) {
             return cases().runningDefinition(start, event, unique);
         }
         ProcessInstanceQuery query = processEngineConfiguration
                 .getRuntimeService()
                 .createProcessInstanceQuery()
-                .processDefinitionKey(findDefinitionKeyById(start.getProcessDefinitionId()))
+                .processDefinitionKey(definitionKey(start))
                 .processInstanceReferenceId(unique.getValue())
                 .processInstanceReferenceType(ReferenceTypes.EVENT_PROCESS);
         String tenant = tenant(start, event);
@@ -325,7 +369,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
      * instance, and waits.
      */
     boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
-        CorrelationKey unique = execution(subscription) == null ? uniqueKey(subscription, event) : null;
+        CorrelationKey unique = uniqueKey(subscription, event);
         String running = unique == null ? null : runningDefinition(subscription, event, unique);
         return running != null && mayReceive(subscription, running, event);
     }

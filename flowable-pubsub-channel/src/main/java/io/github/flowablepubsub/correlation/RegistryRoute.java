@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class RegistryRoute extends Route {
 
     /** More mean more than a thousand keys in one query: every subset is one. */
-    private static final int MAX_PARAMETERS = 10;
+    static final int MAX_PARAMETERS = 10;
 
     private boolean forRunningInstance;
+    private boolean uniqueStartWithoutKey;
 
     RegistryRoute(Receivers receivers, EventInstance event, Set<String> parameters) {
         super(receivers, event, parameters);
@@ -37,6 +38,12 @@ final class RegistryRoute extends Route {
     @Override
     List<EventSubscription> find() {
         List<EventSubscription> found = receivers.find(event);
+        uniqueStartWithoutKey = !parameters.isEmpty()
+                && MessageKeys.present(event).isEmpty()
+                && found.stream().anyMatch(receivers::isUniqueStart);
+        if (uniqueStartWithoutKey) {
+            return List.of(); // all receivers or none
+        }
         List<EventSubscription> now = found.stream()
                 .filter(subscription -> !receivers.isForRunningInstance(subscription, event))
                 .toList();
@@ -52,7 +59,10 @@ final class RegistryRoute extends Route {
         if (!missing.isEmpty() && missing.size() == parameters.size()) {
             return new Outcome(
                     Reason.NO_CORRELATION_VALUE,
-                    "Event " + event.getEventKey() + " has " + without + ", and nothing matches without it");
+                    "Event " + event.getEventKey() + " has " + without
+                            + (uniqueStartWithoutKey
+                                    ? ", which its unique start needs"
+                                    : ", and nothing matches without it"));
         }
         String instead = forRunningInstance ? " (the unique instance that it would start is running)" : "";
         String note = missing.isEmpty() ? "" : " (it has " + without + ")";

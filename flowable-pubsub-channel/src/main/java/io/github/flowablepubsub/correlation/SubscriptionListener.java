@@ -11,10 +11,12 @@ import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.api.delegate.event.FlowableEntityEvent;
 import org.flowable.common.engine.api.delegate.event.FlowableEvent;
 import org.flowable.common.engine.api.delegate.event.FlowableEventType;
+import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
 import org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntity;
 import org.flowable.eventsubscription.service.impl.persistence.entity.MessageEventSubscriptionEntity;
+import org.flowable.job.api.Job;
 import org.flowable.variable.api.event.FlowableVariableEvent;
 
 /**
@@ -26,7 +28,7 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
     public enum Kind {
         /** A subscription, or the end of the instance that kept a unique start from being one. */
         SUBSCRIPTION,
-        /** The activation of a suspended execution. */
+        /** The activation of a suspended execution, or the end of the job that sends its request. */
         EXECUTION,
         /** The activation of a suspended process definition, or a new message start event of it. */
         DEFINITION,
@@ -102,6 +104,13 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
 
     /** What waited for an instance that a unique start has made may start the next one. */
     private void onDeleted(Object entity) {
+        if (entity instanceof Job job
+                && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType())
+                && job.getExecutionId() != null
+                && Receivers.awaitsReply(job.getExecutionId())) {
+            tellAfterCommit(
+                    new Change(Kind.EXECUTION, job.getExecutionId())); // a reply may have waited for the request
+        }
         if (entity instanceof ExecutionEntity instance
                 && instance.getReferenceId() != null
                 && ReferenceTypes.EVENT_PROCESS.equals(instance.getReferenceType())) {

@@ -52,8 +52,11 @@ public final class Decision {
         return switch (reason) {
             case UNIQUE_INSTANCE_EXISTS -> end(MessageState.DONE, reason);
             case FILTERED -> end(MessageState.DISCARDED, reason);
-            case NO_MATCH, NO_EVENT_DEFINITION -> waitOrExpire(outcome, reason, facts, policy);
-            case SUSPENDED -> suspended(outcome, facts, policy);
+            case NO_MATCH, NO_EVENT_DEFINITION ->
+                outcome.receiverPending()
+                        ? waitForReceiver(outcome, facts, policy)
+                        : waitOrExpire(outcome, reason, facts, policy);
+            case SUSPENDED -> waitForReceiver(outcome, facts, policy);
             case AMBIGUOUS, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
             case PROCESS_FAILED -> processFailed(facts, policy.retry(), outcome.detail());
             case IN_WORK ->
@@ -63,8 +66,7 @@ public final class Decision {
             case INFRASTRUCTURE_FAILED ->
                 retry(facts, policy.retry(), reason, facts.row().failingSince(), outcome.detail())
                         .withWaitTimes(facts.row().waiting(), false);
-            case HELD_BACK, DUPLICATE_CONFLICT, DEAD_LETTERED, PARKED_BY_OPERATOR ->
-                throw new IllegalStateException("No delivery ends as " + reason);
+            default -> throw new IllegalStateException("No delivery ends as " + reason);
         };
     }
 
@@ -97,13 +99,13 @@ public final class Decision {
     }
 
     /**
-     * Without a time to live: it has found its receiver, and how long that is suspended is the operator's decision. The look
+     * Without a time to live: it has found its receiver, and that is suspended or has yet to send its request. The look
      * about every hour is for changes that wake nobody.
      */
-    private static RowChange suspended(Outcome outcome, Facts facts, ChannelPolicy policy) {
+    private static RowChange waitForReceiver(Outcome outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextLook(facts);
         RowChange change =
-                new RowChange(MessageState.WAITING, Reason.SUSPENDED, next, null, null, text(outcome.detail()));
+                new RowChange(MessageState.WAITING, outcome.reason(), next, null, null, text(outcome.detail()));
         return alarm(change, next, facts, policy).awaiting(outcome.awaited());
     }
 
@@ -147,7 +149,10 @@ public final class Decision {
         String error = outcome.detail() + "; its time to live of "
                 + facts.timeToLive().duration() + " ended at " + facts.expiresAt() + note(facts)
                 + (reason == Reason.NO_MATCH ? ". " + facts.diagnosis().get() : "");
-        return policy.parking().onNoMatch() == OnNoMatch.DISCARD
+        OnNoMatch action = reason == Reason.NO_MATCH
+                ? policy.parking().onNoMatch()
+                : policy.parking().onUnknownEvent();
+        return action == OnNoMatch.DISCARD
                 ? new RowChange(MessageState.DISCARDED, reason, null, null, null, text(error))
                 : park(reason, error);
     }

@@ -9,9 +9,15 @@ import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Receivers;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.inbox.HookFailedException;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMapper;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
@@ -28,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * One try to deliver a message. Within a transaction, and under the lock of the message's lane, it triggers the receivers and writes what
  * becomes of the row. It remembers how far it came: when the transaction fails, that says what the failure means.
  */
-final class DeliveryAttempt {
+final class DeliveryAttempt implements AutoCloseable {
 
     /** Tries without a pause, the first included, of a message that loses the race for its receiver. */
     static final int MAX_TRIES = 3;
@@ -37,6 +43,10 @@ final class DeliveryAttempt {
     private final FailureJudge judge;
     private final RegisteredChannel channel;
     private final long start = System.nanoTime();
+    private final MessageMemory memory;
+
+    private MessageMemory.@Nullable Reservation reservation;
+    private @Nullable Incoming incoming;
     private @Nullable InboxRow row;
     private @Nullable Outcome outcome;
     private @Nullable RowChange change;
@@ -47,7 +57,8 @@ final class DeliveryAttempt {
     /** The activity where the process failed. */
     private @Nullable String failedAt;
 
-    DeliveryAttempt(Correlator correlator, FailureJudge judge, RegisteredChannel channel) {
+    DeliveryAttempt(Correlator correlator, FailureJudge judge, RegisteredChannel channel, MessageMemory memory) {
+        this.memory = memory;
         this.correlator = correlator;
         this.judge = judge;
         this.channel = channel;
@@ -59,14 +70,59 @@ final class DeliveryAttempt {
         return row;
     }
 
-    /** Triggers the receivers of a message. */
-    Outcome correlate(InboxSession session, InboxRow message) {
+    /** Reserves memory for a large body until the attempt is closed; false if the node has none to spare now. */
+    boolean reserve(long bodyBytes) {
+        if (reservation != null || bodyBytes <= MessageMemory.SMALL) {
+            return true;
+        }
+        reservation = memory.tryReserve(bodyBytes);
+        return reservation != null;
+    }
+
+    @Override
+    public void close() {
+        if (reservation != null) {
+            reservation.close();
+        }
+    }
+
+    /** Loads the message that this attempt is for. Failures from here on are recorded on its row. */
+    Incoming load(InboxSession session, InboxRow message) {
         row = message;
-        outcome = correlateUnlessExpired(session, message);
+        if (incoming == null) {
+            incoming = message.incoming(session);
+        }
+        return incoming;
+    }
+
+    /** Triggers the receivers of a message, unless an older one goes first. */
+    Outcome correlate(InboxSession session, InboxRow message, LaneOrder order) {
+        row = message;
+        outcome = correlateUnlessExpired(session, message, order);
         return outcome;
     }
 
-    private Outcome correlateUnlessExpired(InboxSession session, InboxRow message) {
+    /** If in doubt, yes: the older message then gets an attempt of its own, which also records why it cannot be read. */
+    private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
+        if (!reserve(older.bodyBytes())) {
+            return true;
+        }
+        InboxMessage message = session.operators().message(older.id());
+        InboxContent content = session.operators().content(older.id());
+        if (message == null || content == null) {
+            return false;
+        }
+        try {
+            return correlator.reasonToWait(
+                            channel,
+                            content.incoming(message.messageId(), message.orderingKey(), message.publishedAt()))
+                    == null;
+        } catch (RuntimeException | LinkageError e) {
+            return true;
+        }
+    }
+
+    private Outcome correlateUnlessExpired(InboxSession session, InboxRow message, LaneOrder order) {
         if (message.expired()
                 && !expiresAt(session, message, timeToLive(message)).isAfter(message.now())) {
             String event = String.valueOf(message.eventKey());
@@ -81,7 +137,11 @@ final class DeliveryAttempt {
                             + " to have it delivered, publish it again");
         }
         try {
-            return correlator.correlate(channel, message.incoming(), () -> matched = true);
+            return correlator.correlate(
+                    channel,
+                    load(session, message),
+                    () -> order.isNext(message, older -> mayHaveReceiver(session, older)),
+                    () -> matched = true);
         } catch (RuntimeException | Error e) {
             failedAt = matched ? Receivers.lastActivity() : null;
             throw e;
@@ -140,6 +200,10 @@ final class DeliveryAttempt {
                             + message.attempts() + " attempts); nothing was done, it is looked at again");
         }
         row = message;
+        boolean noReceiver = decided.reason() == Reason.NO_MATCH || decided.reason() == Reason.NO_CORRELATION_VALUE;
+        if (noReceiver && decided.state().isOutOfQueue()) {
+            correlator.reportNonMatching(session, channel, message, () -> matched = true);
+        }
         change = decided;
     }
 
@@ -161,7 +225,7 @@ final class DeliveryAttempt {
     }
 
     private @Nullable Reason reasonToWait(InboxTransactions transactions, InboxRow message) {
-        return transactions.call(session -> correlator.reasonToWait(channel, message.incoming()));
+        return transactions.call(session -> correlator.reasonToWait(channel, load(session, message)));
     }
 
     /** Whether another message, or the process itself, was faster: worth another try at once. */
@@ -185,6 +249,14 @@ final class DeliveryAttempt {
         String error = describe(failure);
         if (judge.kind(failure) != FailureKind.PROCESS || (!matched && DatabaseFailures.isDatabasesFault(failure))) {
             return new Outcome(Reason.INFRASTRUCTURE_FAILED, error);
+        }
+        if (HookFailedException.isCauseOf(failure)) {
+            return new Outcome(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
+        }
+        if (!matched && DatabaseFailures.isLinkageError(failure)) {
+            return new Outcome(
+                    Reason.INFRASTRUCTURE_FAILED,
+                    "The application's libraries do not fit together; check their versions: " + error);
         }
         String hint = DatabaseFailures.breaksConnection(failure) ? DatabaseFailures.TOO_LARGE + ": " : "";
         return matched

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -18,6 +19,7 @@ import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ public record DirectDelivery(
         MessageStore store,
         Correlator correlator,
         FailureJudge judge,
-        DeliveryReporter reporter) {
+        DeliveryReporter reporter,
+        MessageMemory memory) {
 
     public enum Result {
         /** Committed with its row. */
@@ -61,8 +64,8 @@ public record DirectDelivery(
         }
     }
 
-    /** Delivers a message on this thread; never throws. */
-    public Result deliver(NewMessage message) {
+    /** Delivers a message on this thread, and hands over what was committed; never throws. */
+    public Result deliver(NewMessage message, Consumer<MessageStore.Deduplicated> committed) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         var lane = message.lane();
         for (int tries = 1; ; tries++) {
@@ -70,20 +73,17 @@ public record DirectDelivery(
             if (channel == null) {
                 return Result.REJECTED; // undeployed meanwhile
             }
-            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel);
+            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel, memory);
             RejectedException rejected;
             var missing = lane;
             try {
                 // Makes the lane if it is missing: others would wait for one that is not committed.
                 transactions.call(session -> session.lock(missing));
-                Duration window = channel.config().policy().deduplication().window();
-                String duplicate = transactions.call(session -> deliver(session, message, window, attempt));
-                if (duplicate != null) {
-                    store.countDuplicates(channel.id(), List.of(duplicate));
-                    return Result.DUPLICATE;
-                }
+                MessageStore.Deduplicated found =
+                        transactions.call(session -> deliver(session, message, channel, attempt));
                 attempt.report(reporter);
-                return Result.DELIVERED;
+                committed.accept(found);
+                return found.fresh().isEmpty() ? Result.DUPLICATE : Result.DELIVERED;
             } catch (RejectedException e) {
                 rejected = e;
             } catch (RuntimeException | Error failure) {
@@ -100,6 +100,8 @@ public record DirectDelivery(
                 if (database && store.isAway()) {
                     return Result.DATABASE_AWAY;
                 }
+            } finally {
+                attempt.close();
             }
             // Others of its key, or a lock, may be out of the way in a moment.
             boolean soonOver = rejected.reason == Reason.HELD_BACK || rejected.reason == Reason.INFRASTRUCTURE_FAILED;
@@ -111,32 +113,41 @@ public record DirectDelivery(
         }
     }
 
-    /** Returns the id of the message that this one repeats, null when it was delivered. */
-    private @Nullable String deliver(
-            InboxSession session, NewMessage received, Duration window, DeliveryAttempt attempt) {
+    private MessageStore.Deduplicated deliver(
+            InboxSession session, NewMessage received, RegisteredChannel channel, DeliveryAttempt attempt) {
         // First of all: storing it could wait for a delivery that goes on, of this message or another one with its
         // deduplication key.
         if (!session.lock(received.lane())) {
             throw new RejectedException(Reason.HELD_BACK, "another message of its key is in work");
         }
-        MessageStore.Deduplicated found = store.deduplicate(session, received.channel(), List.of(received), window);
+        MessageStore.Deduplicated found =
+                store.deduplicate(session, received.channel(), List.of(received), KeyReader.keyPolicy(channel));
         if (found.fresh().isEmpty()) {
-            return found.duplicateIds().get(0);
+            return found;
         }
         NewMessage message = found.fresh().get(0);
-        if (message.reason() != null) {
+        if (message.state() == MessageState.DISCARDED) {
+            store.insert(session, found.fresh());
+            return found;
+        } else if (message.reason() != null) {
             throw new RejectedException(message.reason(), message.error());
         }
-        session.inbox().insert(found.fresh());
-        InboxRow row = session.inbox().oldestOpen(message.lane());
-        if (row == null || !row.messageId().equals(message.messageId()) || row.blocked()) {
+        store.insert(session, found.fresh());
+        LaneOrder order =
+                new LaneOrder(session, message.lane(), channel.config().policy());
+        InboxRow row = order.candidate();
+        if (row == null || !row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }
-        RowChange change = attempt.decide(session, row, attempt.correlate(session, row));
+        Outcome outcome = attempt.correlate(session, row, order);
+        if (outcome.equals(Outcome.NOT_NEXT) || outcome.receiverPending()) {
+            throw new RejectedException(Reason.HELD_BACK, outcome.detail());
+        }
+        RowChange change = attempt.decide(session, row, outcome);
         if (change.state() != MessageState.DONE && change.reason() != Reason.FILTERED) {
             throw new RejectedException(Objects.requireNonNull(change.reason()), change.error());
         }
         attempt.write(session, row, change);
-        return null;
+        return found;
     }
 }

@@ -6,11 +6,13 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.inbox.AfterCommit;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
@@ -18,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class InboxDelivery {
 
     private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(250);
+
+    /** Until a large body is tried again while others take up the node's memory. */
+    private static final Duration NO_MEMORY = Duration.ofMillis(250);
 
     /** So that any time that a person has written into a row can be waited for. */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
@@ -46,6 +53,9 @@ final class InboxDelivery {
     private final Correlator correlator;
     private final FailureJudge judge;
     private final DeliveryReporter reporter;
+    private final Rekeying rekeying;
+    private final MessageMemory memory;
+    private final Consumer<Lane> relay;
 
     /** Rows that this node delivers now, each with the calls of {@link #markLongSteps} since then. */
     private final Map<Long, Integer> inWork = new ConcurrentHashMap<>();
@@ -55,7 +65,13 @@ final class InboxDelivery {
             ChannelRegistry channels,
             Correlator correlator,
             FailureJudge judge,
-            DeliveryReporter reporter) {
+            DeliveryReporter reporter,
+            Rekeying rekeying,
+            MessageMemory memory,
+            Consumer<Lane> relay) {
+        this.rekeying = rekeying;
+        this.memory = memory;
+        this.relay = relay;
         this.transactions = transactions;
         this.channels = channels;
         this.correlator = correlator;
@@ -66,15 +82,12 @@ final class InboxDelivery {
     /**
      * When a lane is to be looked at again.
      *
-     * @param after zero for at once, null for when it is offered again; {@link #ABANDONED} never leaves this class
+     * @param after zero for at once, null for when it is offered again
      */
     record Next(@Nullable Duration after) {
 
         static final Next IDLE = new Next(null);
         static final Next AGAIN = new Next(Duration.ZERO);
-
-        /** Somebody has begun with the message, and does not work on it any more. */
-        static final Next ABANDONED = new Next(Duration.ofMillis(-1));
 
         static Next againIf(boolean more) {
             return more ? AGAIN : IDLE;
@@ -86,6 +99,20 @@ final class InboxDelivery {
         }
     }
 
+    /** What the earlier transactions of one delivery have found out. */
+    private static final class Progress {
+        int tries = 1;
+
+        /** The row is marked as in work, but nobody holds its lane. Its node has died, or is about to record a failure. */
+        boolean foundAbandoned;
+
+        /** Its node has had {@link #UNTIL_RECORDED}. */
+        boolean waitedForItsNode;
+
+        boolean rekeying;
+        boolean keysRefused;
+    }
+
     /**
      * Delivers the oldest open message of this lane.
      *
@@ -93,34 +120,44 @@ final class InboxDelivery {
      * @throws RuntimeException when the database failed; nothing is changed then
      */
     Next deliver(Lane lane) {
-        Next next = deliver(lane, false);
-        if (next.equals(Next.ABANDONED)) {
+        Progress progress = new Progress();
+        Next next = tryUntilRecorded(lane, progress);
+        if (progress.foundAbandoned) {
             Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
-            next = deliver(lane, true);
+            progress.waitedForItsNode = true;
+            next = tryUntilRecorded(lane, progress);
         }
         return next;
     }
 
-    private Next deliver(Lane lane, boolean secondLook) {
+    private Next tryUntilRecorded(Lane lane, Progress progress) {
         RegisteredChannel channel = channels.find(lane.channel()).orElse(null);
         if (channel == null) {
             return Next.IDLE; // a node that knows the channel delivers it
         }
-        for (int tries = 1; ; tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel);
-            boolean mine = tries > 1;
+        for (; ; progress.tries++) {
+            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel, memory);
+            progress.rekeying = false;
             try {
-                Next next = transactions.call(session -> deliver(session, lane, attempt, mine, secondLook));
+                Next next = transactions.call(session -> deliverNext(session, channel, lane, attempt, progress));
                 return reportAndLookAgain(attempt, next);
             } catch (RuntimeException | Error failure) {
                 InboxRow row = attempt.row();
+                boolean lastTry = progress.tries >= DeliveryAttempt.MAX_TRIES;
                 if (row == null && DatabaseFailures.isDuplicateKey(failure)) {
                     return Next.AGAIN; // another node made the lane's lock row at the same moment
                 } else if (row == null) {
                     throw failure;
-                } else if (tries == DeliveryAttempt.MAX_TRIES || !attempt.lostRace(transactions, failure)) {
+                }
+                // Another transaction may have taken the same new key, or the database cannot store it.
+                boolean refused = DatabaseFailures.refusesValue(failure);
+                if (!lastTry && progress.rekeying && (refused || DatabaseFailures.isDuplicateKey(failure))) {
+                    progress.keysRefused = refused;
+                } else if (lastTry || !attempt.lostRace(transactions, failure)) {
                     return recordFailure(channel, row, attempt.failure(failure));
                 }
+            } finally {
+                attempt.close();
             }
         }
     }
@@ -138,40 +175,73 @@ final class InboxDelivery {
         }
     }
 
-    /**
-     * @param mine this node may have marked the row itself
-     * @param secondLook we have waited {@link #UNTIL_RECORDED}: if the row is still marked, its node has died
-     */
-    private Next deliver(InboxSession session, Lane lane, DeliveryAttempt attempt, boolean mine, boolean secondLook) {
+    private Next deliverNext(
+            InboxSession session, RegisteredChannel channel, Lane lane, DeliveryAttempt attempt, Progress progress) {
         if (!session.lock(lane)) {
             return Next.in(LOCKED_ELSEWHERE);
         }
-        InboxRow row = session.inbox().oldestOpen(lane);
+        LaneOrder order = new LaneOrder(session, lane, channel.config().policy());
+        InboxRow row = order.candidate();
         if (row == null) {
             return Next.IDLE;
-        } else if (row.blocked()) {
-            session.inbox().holdBack(row);
-            return Next.againIf(row.more());
+        } else if (order.isHeldBack(row) && !Rekeying.isDue(row)) {
+            return holdBack(session, row);
         } else if (row.untilDue().compareTo(Duration.ZERO) > 0) {
             return Next.in(row.untilDue());
         }
-        boolean abandoned = row.reason() == Reason.IN_WORK && !mine;
-        if (abandoned && !secondLook) {
-            return Next.ABANDONED;
+        // After the first try, the mark may be this node's own.
+        if (row.reason() == Reason.IN_WORK && progress.tries == 1) {
+            progress.foundAbandoned = true;
+            return progress.waitedForItsNode
+                    ? write(session, row, attempt, attempt.decide(session, row, NODE_DIED))
+                    : Next.IDLE;
+        } else if (!attempt.reserve(row.bodyBytes())) {
+            return Next.in(NO_MEMORY);
         }
-        Outcome outcome = abandoned ? NODE_DIED : correlate(session, row, attempt);
-        RowChange change = attempt.decide(session, row, outcome);
-        attempt.write(session, row, change);
-        return next(row, change);
+        if (Rekeying.isDue(row)) {
+            progress.rekeying = true;
+            Rekeying.Result result = inWork(
+                    row,
+                    () -> rekeying.apply(session, channel, row, attempt.load(session, row), !progress.keysRefused));
+            progress.rekeying = false;
+            if (result instanceof Rekeying.Rejected rejected) {
+                return write(session, row, attempt, rejected.change());
+            } else if (result instanceof Rekeying.Moved moved) {
+                AfterCommit.run(() -> relay.accept(moved.lane()));
+                return leaveOpen(session, row);
+            } else if (order.isHeldBack(row)) {
+                return holdBack(session, row);
+            }
+        }
+        Outcome outcome = inWork(row, () -> attempt.correlate(session, row, order));
+        if (outcome.equals(Outcome.NOT_NEXT)) {
+            return leaveOpen(session, row);
+        }
+        return write(session, row, attempt, attempt.decide(session, row, outcome));
     }
 
-    private Outcome correlate(InboxSession session, InboxRow row, DeliveryAttempt attempt) {
+    private <T> T inWork(InboxRow row, Supplier<T> work) {
         inWork.put(row.id(), 0);
         try {
-            return attempt.correlate(session, row);
+            return work.get();
         } finally {
             inWork.remove(row.id());
         }
+    }
+
+    private static Next holdBack(InboxSession session, InboxRow row) {
+        session.inbox().holdBack(row);
+        return Next.againIf(row.more());
+    }
+
+    private static Next leaveOpen(InboxSession session, InboxRow row) {
+        session.inbox().unmark(row.id(), row.reason() == Reason.IN_WORK ? null : row.reason());
+        return Next.AGAIN;
+    }
+
+    private static Next write(InboxSession session, InboxRow row, DeliveryAttempt attempt, RowChange change) {
+        attempt.write(session, row, change);
+        return next(row, change);
     }
 
     private static Next next(InboxRow row, RowChange change) {
@@ -185,7 +255,7 @@ final class InboxDelivery {
     /** Records a failure. Leaves the row to whoever has changed it, or goes on holding its lane, by now. */
     private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure) {
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt failed = new DeliveryAttempt(correlator, judge, channel);
+            DeliveryAttempt failed = new DeliveryAttempt(correlator, judge, channel, memory);
             Next next = transactions.call(session -> {
                 if (!session.lock(row.lane())) {
                     return Next.in(LOCKED_ELSEWHERE);
@@ -194,9 +264,7 @@ final class InboxDelivery {
                 if (current == null || !current.seen().equals(row.seen())) {
                     return Next.AGAIN;
                 }
-                RowChange change = failed.decide(session, current, failure);
-                failed.write(session, current, change);
-                return next(current, change);
+                return write(session, current, failed, failed.decide(session, current, failure));
             });
             boolean locked = failed.row() == null && !next.equals(Next.AGAIN);
             if (!locked || tries == RECORD_TRIES) {

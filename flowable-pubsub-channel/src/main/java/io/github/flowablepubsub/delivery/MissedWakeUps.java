@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.InboxMapper.WaitingRow;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,12 @@ final class MissedWakeUps {
         boolean defined = begin && hasNewDefinitions();
         walks.forEach((reason, after) -> {
             if ((begin && (defined || reason != Reason.NO_EVENT_DEFINITION)) || after > 0) {
-                open(transactions.call(session -> nextPage(session.inbox(), reason, after)));
+                List<WaitingRow> rows = transactions.call(session -> nextPage(session.inbox(), reason, after));
+                if (reason == Reason.HELD_BACK) {
+                    release(rows);
+                } else {
+                    open(rows);
+                }
             }
         });
         if (begin) {
@@ -81,6 +87,22 @@ final class MissedWakeUps {
         Instant before = lastDeployment;
         lastDeployment = transactions.call(session -> session.engine().lastEventDeployment());
         return !Objects.equals(before, lastDeployment);
+    }
+
+    /** Where rows of other events hold back too, only {@link LaneOrder} can tell whether a row is free. */
+    private void release(List<WaitingRow> rows) {
+        List<WaitingRow> free = new ArrayList<>();
+        for (WaitingRow row : rows) {
+            if (channels.find(row.lane().channel())
+                    .filter(channel ->
+                            LaneOrder.holdsBackAcrossEvents(channel.config().policy()))
+                    .isPresent()) {
+                lanes.offer(row.lane());
+            } else {
+                free.add(row);
+            }
+        }
+        open(free);
     }
 
     private void open(List<WaitingRow> rows) {

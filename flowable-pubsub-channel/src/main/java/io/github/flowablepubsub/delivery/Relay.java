@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
@@ -10,6 +11,7 @@ import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.time.Duration;
 import java.util.Collection;
@@ -67,6 +69,8 @@ public final class Relay {
             InboxTransactions transactions,
             MessageStore store,
             ChannelRegistry channels,
+            MessageReader reader,
+            MessageMemory memory,
             Correlator correlator,
             EventPublisher events,
             FailureClassifier failures,
@@ -77,8 +81,9 @@ public final class Relay {
         this.refreshChannels = refreshChannels;
         this.reporter = new DeliveryReporter(events);
         FailureJudge judge = new FailureJudge(failures);
-        this.delivery = new InboxDelivery(transactions, channels, correlator, judge, reporter);
-        this.direct = new DirectDelivery(transactions, channels, store, correlator, judge, reporter);
+        this.delivery = new InboxDelivery(
+                transactions, channels, correlator, judge, reporter, new Rekeying(reader, store), memory, queue::offer);
+        this.direct = new DirectDelivery(transactions, channels, store, correlator, judge, reporter, memory);
         this.sweep = new Sweep(transactions, queue);
         this.missed = new MissedWakeUps(transactions, channels, queue);
         this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
@@ -156,8 +161,7 @@ public final class Relay {
     }
 
     private void start(String name, Runnable body) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
+        Thread thread = Workers.thread(name, body);
         threads.add(thread);
         thread.start();
     }

@@ -7,11 +7,14 @@ import io.github.flowablepubsub.channel.EventDefinitions;
 import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.correlation.BypassedExtensions;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.delivery.FailureJudge;
 import io.github.flowablepubsub.delivery.Relay;
+import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
@@ -21,6 +24,7 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MatchKeys;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
 import io.github.flowablepubsub.operations.MessageRepair;
@@ -29,6 +33,7 @@ import io.github.flowablepubsub.operations.Retention;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.subscriber.ConsumerManager;
+import io.github.flowablepubsub.subscriber.ConsumerPauses;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +49,6 @@ import java.util.stream.Collectors;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +66,14 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final PubSubSettings settings;
     private final ChannelRegistry channels;
     private final PubSubPublisher publisher;
-    private final EventRepositoryService repository;
+    private final EventRegistryEngineConfiguration registry;
     private final EventDefinitions definitions;
     private final EventPublisher events;
     private final ScheduledExecutorService scheduler;
     private final ConsumerManager consumers;
     private final Relay relay;
+    private final SubscriberFactory subscribers;
+    private final ConsumerPauses pauses;
     private final List<Future<?>> repeated = new ArrayList<>();
     private final InboxTransactions transactions;
     private final DeadLetterJobs jobs;
@@ -88,7 +94,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         this.publisher = publisher;
         this.settings = settings;
         this.channels = channels;
-        this.repository = registry.getEventRepositoryService();
+        this.registry = registry;
         this.definitions = new EventDefinitions(registry);
         this.scheduler = Executors.newScheduledThreadPool(SCHEDULER_THREADS, runnable -> {
             Thread thread = new Thread(runnable, "pubsub-scheduler");
@@ -104,7 +110,16 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 engine, channels, settings.showPayload, settings.consoleUrl, this::offer, events::publish);
         this.transactions = new InboxTransactions(engine.getCommandExecutor(), engine.getDataSource(), jobs::follow);
         MessageReader reader = new MessageReader(definitions, connections.beans());
-        MessageStore store = new MessageStore(transactions, channels::predecessors);
+        Duration tolerance = settings.connection.emulatorHost() == null
+                ? MessageStore.PUBLISH_RETRY_TOLERANCE
+                : MessageStore.EMULATOR_TOLERANCE;
+        MessageStore store = new MessageStore(transactions, channels::predecessors, settings.storeHooks, tolerance);
+        long memory = settings.maxMessageMemory > 0
+                ? settings.maxMessageMemory
+                : Runtime.getRuntime().maxMemory() / 8;
+        // Apart, so that a slow process step never keeps messages from being stored.
+        MessageMemory storing = new MessageMemory(memory / 4);
+        MessageMemory delivering = new MessageMemory(memory / 4);
         Correlator correlator = new Correlator(engine, registry, reader, definitions, settings.tracing);
         this.relay = new Relay(
                 settings.relayEnabled ? settings.relayThreads : 0,
@@ -112,10 +127,14 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 transactions,
                 store,
                 channels,
+                reader,
+                delivering,
                 correlator,
                 events,
                 settings.failureClassifier,
                 this::channelsChanged);
+        this.subscribers = new SubscriberFactory(memory / 2, settings.stopTimeout);
+        this.pauses = new ConsumerPauses(channels, store);
         this.consumers = new ConsumerManager(new ConsumerManager.Shared(
                 channels,
                 connections,
@@ -127,7 +146,12 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 settings.databasePatience,
                 settings.maxSilence,
                 settings.relayThreads,
-                events));
+                events,
+                subscribers,
+                pauses,
+                memory / 2,
+                storing,
+                delivering));
         channels.addListener(consumers);
         FailureJudge judge = new FailureJudge(settings.failureClassifier);
         this.inbox = new PubSubInboxService(
@@ -155,6 +179,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     public synchronized void start() {
         if (!running) {
             running = true;
+            BypassedExtensions.warn(registry);
             reconcile();
             undeployed = true; // perhaps while this node was down: the next look at the channels counts what is left
             relay.start();
@@ -164,7 +189,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                     settings.sweepInterval,
                     () -> jobs.compare(transactions));
             if (settings.retentionEnabled) {
-                Retention retention = new Retention(transactions);
+                Retention retention = new Retention(transactions, settings.archiveHooks);
                 ChannelPolicy undeployed =
                         new ChannelConfigReader(settings.placeholders, settings.channelDefaults).defaultPolicy();
                 repeat(
@@ -173,6 +198,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                         () -> retention.run(channels, undeployed));
             }
             if (settings.subscriberEnabled) {
+                repeat("count the backlog of channels", ConsumerPauses.INTERVAL, pauses::refresh);
                 consumers.start();
             }
         }
@@ -188,7 +214,8 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 }
             }
         };
-        repeated.add(scheduler.scheduleWithFixedDelay(surviving, 0, pause.toMillis(), TimeUnit.MILLISECONDS));
+        repeated.add(scheduler.scheduleWithFixedDelay(
+                Workers.surviving(surviving), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Stops in a bounded time: what was stored is acked, everything else nacked, messages in correlation are finished. */
@@ -208,6 +235,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         stop();
         events.close();
         publisher.close(settings.stopTimeout);
+        subscribers.close();
         scheduler.shutdownNow();
     }
 
@@ -278,7 +306,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             return;
         }
         try {
-            if (channels.reconcile(repository)) {
+            if (channels.reconcile(registry)) {
                 undeployed = true;
             }
             if (undeployed) {

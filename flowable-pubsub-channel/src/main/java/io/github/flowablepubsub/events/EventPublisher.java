@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.events;
 
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -46,6 +47,9 @@ public final class EventPublisher {
     /** Something has happened and is committed. */
     public void publish(InboxEvent event) {
         measure(m -> m.happened(event));
+        if (event instanceof InboxEvent.Parked parked && parked.reason() == Reason.DUPLICATE_CONFLICT) {
+            measure(m -> m.conflicts(parked.message().channel(), 1));
+        }
         if (!listeners.isEmpty()) {
             try {
                 thread.execute(() -> listeners.forEach(listener -> tell(listener, event)));

@@ -33,6 +33,9 @@ public interface Measures {
     /** A message without a row was nacked (ack after correlation). */
     default void rejected(ChannelId channel, Reason reason) {}
 
+    /** Messages had the deduplication key of another one with different content, whatever became of them. */
+    default void conflicts(ChannelId channel, int messages) {}
+
     /**
      * A message has reached its receivers.
      *
@@ -50,6 +53,15 @@ public interface Measures {
      * @param up whether nothing keeps it from getting messages; never blocks
      */
     default void consumes(ChannelId channel, BooleanSupplier up) {}
+
+    /**
+     * The same, for those that also want to know about pauses.
+     *
+     * @param paused whether it has stopped pulling on purpose; never blocks
+     */
+    default void consumes(ChannelId channel, BooleanSupplier up, BooleanSupplier paused) {
+        consumes(channel, up);
+    }
 
     default void consumesNoMore(ChannelId channel) {}
 }

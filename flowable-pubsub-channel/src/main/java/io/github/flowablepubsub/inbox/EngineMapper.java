@@ -16,6 +16,9 @@ public interface EngineMapper {
     /** Counts this subscription: one if it is still there. */
     int stillThere(String subscriptionId);
 
+    /** Finds the jobs that have yet to send the event of this execution, in whatever state. */
+    List<String> sendJobs(String executionId);
+
     /** Finds those of these configurations that several subscriptions of this event have. */
     List<String> shared(String eventKey, Collection<String> configurations);
 

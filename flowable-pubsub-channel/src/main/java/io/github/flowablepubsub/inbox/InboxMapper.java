@@ -20,6 +20,15 @@ public interface InboxMapper {
     /** Finds those of these messages that are there already. */
     List<Known> known(ChannelId channel, @Param("many") Collection<String> messageIds);
 
+    record Publication(
+            String messageId, OffsetDateTime publishedAt, String bodyHash, String attributes, Boolean cleared) {}
+
+    /** Finds the row with this id, and those with ids in this range; see {@link Redeliveries}. */
+    List<Publication> publications(ChannelId channel, String id, String first, String last);
+
+    /** Replaces the keys of a row; its deduplication key only if the message has one. */
+    int rekey(long id, NewMessage message);
+
     int insert(@Param("many") List<NewMessage> messages);
 
     /** Locks those of these messages that nobody else holds; returns the ids of their rows. */
@@ -97,6 +106,24 @@ public interface InboxMapper {
     /** Reads the oldest open row, by publish time, then receipt. Only under the lane's lock. */
     @Nullable
     InboxRow oldestOpen(Lane lane);
+
+    /** A row's place in its lane. Rows are ordered by publish time, then receipt. */
+    record Position(Long id, OffsetDateTime publishedAt, @Nullable String eventKey, Boolean heldBack, Long bodyBytes) {
+        public boolean isBefore(OffsetDateTime otherTime, long otherId) {
+            return publishedAt.isEqual(otherTime) ? id < otherId : publishedAt.isBefore(otherTime);
+        }
+    }
+
+    /** Finds the oldest waiting row of the lane's next event key after this one. */
+    @Nullable
+    Position nextWaiting(Lane lane, String afterEventKey);
+
+    /** Finds the oldest row of the lane that is {@code OPEN}, or that is {@code PARKED}. */
+    @Nullable
+    Position oldest(Lane lane, MessageState state);
+
+    /** Takes back {@link #markInWork} for a row that was not delivered after all. */
+    int unmark(long id, @Nullable Reason reason);
 
     /**
      * Changes a row if it still is as it was seen; returns 1 or 0. The only statement that ends a message's way, parks it, or has it

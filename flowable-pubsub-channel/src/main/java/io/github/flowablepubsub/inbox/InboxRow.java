@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.RowChange.WaitTimes;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * {@link InboxMapper#oldestOpen}; {@link InboxMessage} has the same columns, and says what they mean.
  *
  * @param reason null also when a person has written one there that is unknown
- * @param blocked an older message of the same event waits in this lane
+ * @param payload null, as are the bytes, if the body is larger than {@link MessageMemory#SMALL}: see {@link #incoming}
+ * @param hasError it has {@code LAST_ERROR_}: it was attempted before, or stored without its keys
  * @param more the lane has another open row
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -37,9 +39,24 @@ public record InboxRow(
         Boolean cleared,
         @Nullable OffsetDateTime waitingSince,
         @Nullable OffsetDateTime alarmedAt,
-        Boolean blocked,
+        OthersWaiting othersWaiting,
         Boolean more,
-        OffsetDateTime now) {
+        OffsetDateTime now,
+        Long bodyBytes,
+        @Nullable String dedupKey,
+        Boolean hasError) {
+
+    /** Which rows wait in the same lane. */
+    public enum OthersWaiting {
+        NONE,
+        SOME,
+        OLDER_OF_SAME_EVENT
+    }
+
+    /** Whether an older message of the same event waits in this lane. */
+    public boolean blocked() {
+        return othersWaiting == OthersWaiting.OLDER_OF_SAME_EVENT;
+    }
 
     public Lane lane() {
         return new Lane(new ChannelId(channelKey, channelTenantId), orderKey);
@@ -59,8 +76,11 @@ public record InboxRow(
         return new InboxContent(payload, payloadBytes, attributes);
     }
 
-    public Incoming incoming() {
-        return content().incoming(messageId, orderingKey, publishedAt);
+    /** The whole message; a large body is read now. */
+    public Incoming incoming(InboxSession session) {
+        InboxContent whole =
+                bodyBytes > MessageMemory.SMALL ? session.operators().content(id) : content();
+        return Objects.requireNonNull(whole, "The row was deleted").incoming(messageId, orderingKey, publishedAt);
     }
 
     /** Since when its time to live counts: its receipt, or its repair by an operator. */

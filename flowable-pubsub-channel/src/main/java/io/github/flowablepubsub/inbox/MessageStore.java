@@ -2,11 +2,9 @@ package io.github.flowablepubsub.inbox;
 
 import io.github.flowablepubsub.inbox.InboxMapper.Holder;
 import java.time.Duration;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stores messages, each once. Thread safe. */
 public final class MessageStore {
@@ -26,15 +22,32 @@ public final class MessageStore {
     /** How many messages may be stored together: more would be too many parameters for a statement. */
     public static final int MAX_BATCH = 500;
 
-    private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
+    /** How far apart the publish times of Pub/Sub's own retries may be. */
+    public static final Duration PUBLISH_RETRY_TOLERANCE = Duration.ofMinutes(1);
+
+    /** The same for an emulator, which reuses its ids after a restart. */
+    public static final Duration EMULATOR_TOLERANCE = Duration.ofSeconds(1);
 
     private final InboxTransactions transactions;
     private final Function<ChannelId, List<ChannelId>> predecessors;
+    private final List<StoreHook> hooks;
+    private final Duration tolerance;
 
     /**
      * @param predecessors channels that had the subscription of this one before: a message that they have stored may come again
      */
     public MessageStore(InboxTransactions transactions, Function<ChannelId, List<ChannelId>> predecessors) {
+        this(transactions, predecessors, List.of(), PUBLISH_RETRY_TOLERANCE);
+    }
+
+    /** The same with hooks, and with how far apart the publish times of two copies of a message may be */
+    public MessageStore(
+            InboxTransactions transactions,
+            Function<ChannelId, List<ChannelId>> predecessors,
+            List<StoreHook> hooks,
+            Duration tolerance) {
+        this.hooks = hooks;
+        this.tolerance = tolerance;
         this.transactions = transactions;
         this.predecessors = predecessors;
     }
@@ -45,8 +58,17 @@ public final class MessageStore {
      * @param fresh the new ones, in their order, as their rows have them: some with another id, some with a conflict
      * @param duplicateIds for each of the others the id of the message that it repeats: its own, or that of another message with
      *     the same deduplication key
+     * @param ignoredConflicts describes those duplicates whose content differs from the message that they repeat
      */
-    public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds) {}
+    public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {}
+
+    /**
+     * How a channel treats deduplication keys.
+     *
+     * @param window how long a finished row holds its key
+     * @param ignoreConflicts the same key with other content is a duplicate, and is not parked
+     */
+    public record KeyPolicy(Duration window, boolean ignoreConflicts) {}
 
     /**
      * Stores the new ones among these messages of one channel, with their lanes, in one transaction that is committed when this
@@ -58,20 +80,50 @@ public final class MessageStore {
      *     stored one of them at the same moment. Trying again tells the last case apart.
      */
     public Deduplicated store(ChannelId channel, List<NewMessage> messages, Duration window) {
+        return store(channel, messages, new KeyPolicy(window, false));
+    }
+
+    public Deduplicated store(ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
         return transactions.call(session -> {
-            Deduplicated result = deduplicate(session, channel, messages, window);
+            Deduplicated result = deduplicate(session, channel, messages, policy);
             List<NewMessage> fresh = result.fresh();
             if (!fresh.isEmpty()) {
                 createLanes(session, channel, fresh);
-                session.inbox().insert(fresh);
+                insert(session, fresh);
             }
-            Set<String> parked = ids(
-                    fresh.stream().filter(message -> message.reason() != null).toList());
+            Set<String> parked = ids(fresh.stream()
+                    .filter(message -> message.state() == MessageState.PARKED)
+                    .toList());
             if (!parked.isEmpty()) {
                 session.inbox().lockMessages(channel, parked).forEach(row -> session.parked(row, true));
             }
             return result;
         });
+    }
+
+    /** Inserts rows within a running transaction, and calls the application's hooks. */
+    public void insert(InboxSession session, List<NewMessage> fresh) {
+        session.inbox().insert(fresh);
+        HookCalls.storing(hooks, session, fresh);
+    }
+
+    /**
+     * Gives an open row the keys that its message has now, under the lock of its present lane. A row keeps a deduplication key that it has.
+     *
+     * @return the message as its row has it now, or the id of the message that it turned out to repeat
+     */
+    public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
+        Deduplicated result;
+        if (row.dedupKey() == null && message.dedupKey() != null) {
+            result = deduplicateByKey(session, message.channel(), policy, List.of(message), new ArrayList<>());
+        } else {
+            result = new Deduplicated(List.of(message.with(row.messageId(), null, null, null)), List.of(), List.of());
+        }
+        for (NewMessage keyed : result.fresh()) {
+            createLanes(session, keyed.channel(), List.of(keyed));
+            session.inbox().rekey(row.id(), keyed);
+        }
+        return result;
     }
 
     private static Set<String> ids(List<NewMessage> messages) {
@@ -95,40 +147,13 @@ public final class MessageStore {
      * @throws RuntimeException with a violated unique key when another transaction has taken a key meanwhile
      */
     public Deduplicated deduplicate(
-            InboxSession session, ChannelId channel, List<NewMessage> messages, Duration window) {
+            InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
         // Read first: inserting a duplicate of a row that is being correlated would wait for that transaction.
-        Map<String, OffsetDateTime> stored = stored(session, channel, messages);
-        Set<String> known = new HashSet<>(stored.keySet());
-        List<NewMessage> own = new ArrayList<>(messages);
-        own.replaceAll(message -> {
-            OffsetDateTime published = stored.putIfAbsent(message.messageId(), message.publishedAt());
-            return published == null || published.isEqual(message.publishedAt()) ? message : withOwnId(message);
-        });
-        if (!own.equals(messages)) {
-            known.addAll(stored(session, channel, own).keySet());
+        Deduplicated byId = new Redeliveries(session.inbox(), withPredecessors(channel), tolerance).separate(messages);
+        if (byId.fresh().stream().allMatch(message -> message.dedupKey() == null)) {
+            return byId;
         }
-        List<NewMessage> fresh = new ArrayList<>();
-        List<String> duplicateIds = new ArrayList<>();
-        for (NewMessage message : own) {
-            if (known.add(message.messageId())) {
-                fresh.add(message);
-            } else {
-                duplicateIds.add(message.messageId());
-            }
-        }
-        if (fresh.stream().anyMatch(message -> message.dedupKey() != null)) {
-            fresh = deduplicateByKey(session, channel, window, fresh, duplicateIds);
-        }
-        return new Deduplicated(fresh, duplicateIds);
-    }
-
-    /** Which of these ids are stored, with their publish times. */
-    private Map<String, OffsetDateTime> stored(InboxSession session, ChannelId channel, List<NewMessage> messages) {
-        Map<String, OffsetDateTime> stored = new HashMap<>();
-        for (ChannelId each : withPredecessors(channel)) {
-            session.inbox().known(each, ids(messages)).forEach(row -> stored.put(row.messageId(), row.publishedAt()));
-        }
-        return stored;
+        return deduplicateByKey(session, channel, policy, byId.fresh(), byId.duplicateIds());
     }
 
     /** The channel itself is the last: what it has stored counts most. */
@@ -136,20 +161,6 @@ public final class MessageStore {
         List<ChannelId> all = new ArrayList<>(predecessors.apply(channel));
         all.add(channel);
         return all;
-    }
-
-    /**
-     * Pub/Sub's ids are unique within a topic. The same id with another publish time is another message, from another topic or an
-     * emulator that counts anew; it gets an id of its own and is never taken for a redelivery.
-     */
-    private static NewMessage withOwnId(NewMessage message) {
-        String own = message.messageId() + "#" + MicrosTypeHandler.micros(message.publishedAt());
-        log.warn(
-                "Channel {} has stored another message with id {}; this one is stored as {}",
-                message.channel(),
-                message.messageId(),
-                own);
-        return message.with(own, message.dedupKey(), message.reason(), message.error());
     }
 
     // ---- Deduplication keys. Each is a row in FLW_PUBSUB_DEDUP. Its primary key lets only one of two writers have it.
@@ -161,13 +172,14 @@ public final class MessageStore {
      * @param duplicateIds gets, for each message that repeats another one, the id of that
      * @return the others, in their order; one that contradicts an earlier message has a key of its own, and the conflict
      */
-    private List<NewMessage> deduplicateByKey(
+    private Deduplicated deduplicateByKey(
             InboxSession session,
             ChannelId channel,
-            Duration window,
+            KeyPolicy policy,
             List<NewMessage> messages,
             List<String> duplicateIds) {
-        Map<String, Holder> holders = holders(session, channel, window, messages);
+        Map<String, Holder> holders = holders(session, channel, policy.window(), messages);
+        List<String> ignoredConflicts = new ArrayList<>();
         List<NewMessage> fresh = new ArrayList<>();
         Map<String, NewMessage> taken = new TreeMap<>();
         for (NewMessage message : messages) {
@@ -178,7 +190,9 @@ public final class MessageStore {
                 // duplicate.
                 first = holders.get(conflictKey(message));
             }
-            if (first != null && difference(message, first) != null) {
+            if (first != null && difference(message, first) != null && policy.ignoreConflicts()) {
+                ignoredConflicts.add(conflict(message, first));
+            } else if (first != null && difference(message, first) != null) {
                 String id = message.messageId();
                 own = message.with(id, conflictKey(message), Reason.DUPLICATE_CONFLICT, conflict(message, first));
                 first = holders.get(own.dedupKey());
@@ -197,7 +211,7 @@ public final class MessageStore {
         if (!taken.isEmpty()) {
             session.inbox().takeKeys(taken.values());
         }
-        return fresh;
+        return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
     }
 
     /** Who has these keys. Those that are free again are given back. */
@@ -250,6 +264,13 @@ public final class MessageStore {
         String row = first.rowId() == null ? "" : " (row " + first.rowId() + ")";
         return "Message " + message.messageId() + " has the deduplication key of message " + first.messageId() + row
                 + ", which came first, but another " + difference(message, first);
+    }
+
+    /** Counts the open and waiting rows of a channel, each up to the limit. */
+    public long backlog(ChannelId channel, int limit) {
+        return transactions.call(session -> session.operators().countUnfinished(List.of(channel), limit)).stream()
+                .mapToLong(OperatorMapper.Count::rows)
+                .sum();
     }
 
     /** Looks whether the database takes rows; throws when not. One that only reads can't store messages. */

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bodyHash SHA-256 of the body; where header payload counts for its deduplication key the second half is of that
  * @param dedupKey by which it is the same as another message; null when it has none
- * @param reason why it is parked as soon as it is stored; null when it is to be delivered
+ * @param reason why it is parked, or discarded by its filter, as soon as it is stored; null when it is to be delivered
  * @param error what a person should read then
  */
 public record NewMessage(
@@ -69,10 +70,48 @@ public record NewMessage(
     }
 
     public MessageState state() {
+        if (reason == Reason.FILTERED) {
+            return MessageState.DISCARDED;
+        }
         return reason == null ? MessageState.OPEN : MessageState.PARKED;
     }
 
     public Lane lane() {
         return new Lane(channel, orderKey);
+    }
+
+    /** The Pub/Sub attributes. */
+    public Map<String, String> attributeMap() {
+        return content.attributeMap();
+    }
+
+    /** @deprecated use {@link #channel()} */
+    @Deprecated
+    public String channelKey() {
+        return channel.key();
+    }
+
+    /** @deprecated use {@link #channel()} */
+    @Deprecated
+    public String channelTenantId() {
+        return channel.tenantId();
+    }
+
+    /** @deprecated use {@link #content()} */
+    @Deprecated
+    public Payload payload() {
+        return new Payload(content.text(), content.bytes());
+    }
+
+    /** @deprecated use {@link #content()} */
+    @Deprecated
+    public String attributes() {
+        return content.attributes();
+    }
+
+    /** @deprecated use {@link #reason()} and {@link #error()} */
+    @Deprecated
+    public @Nullable String conflict() {
+        return reason == Reason.DUPLICATE_CONFLICT ? error : null;
     }
 }

@@ -61,7 +61,12 @@ public enum Reason {
     /** Its process has worked on it for a second or more. Found by the next delivery, its node has died over it. */
     IN_WORK(ErrorText.MAY_QUOTE, "Its process was at work when the node died. See whether the process was the cause."),
     /** An operator took it out of the way. */
-    PARKED_BY_OPERATOR(ErrorText.OURS, "A person took it out of the way. Ask whether its time has come.");
+    PARKED_BY_OPERATOR(ErrorText.OURS, "A person took it out of the way. Ask whether its time has come."),
+    /** @deprecated no delivery ends with it: a message whose receiver has moved on waits as {@link #NO_MATCH} */
+    @Deprecated
+    SUBSCRIPTION_GONE(
+            ErrorText.MAY_QUOTE,
+            "Its receiver moved on during the delivery. Check whether the instance still needs it.");
 
     /** Who writes a row's error text. */
     private enum ErrorText {
@@ -110,7 +115,7 @@ public enum Reason {
         if (error == null || (known != null && known.errorText == ErrorText.OURS)) {
             return error;
         }
-        int end = known != null && known.isFailure() ? error.indexOf(MESSAGES) : -1;
+        int end = known != null && (known.isFailure() || known == UNREADABLE) ? error.indexOf(MESSAGES) : -1;
         return end < 0 ? null : error.substring(0, end);
     }
 

@@ -1,12 +1,18 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.api.core.ApiService;
+import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.cloud.pubsub.v1.Subscriber;
 import com.google.common.base.Throwables;
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.delivery.KeyReader;
+import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +48,8 @@ final class ChannelConsumer {
     private final String subscription;
     private final MessageIntake intake;
     private final ConsumerManager.Shared shared;
+    private final NodeFlowControl.Share flow;
+
     private final AtomicInteger inHand = new AtomicInteger();
     private @Nullable Future<?> looks;
 
@@ -60,7 +68,9 @@ final class ChannelConsumer {
      * Of the current subscriber. Messages of an older one are nacked: earlier ones were nacked, too, and later ones must not be stored
      * before them.
      */
-    private volatile PullStreams streams = new PullStreams();
+    private volatile PullStreams streams;
+
+    private volatile Runnable retireConnection = () -> {};
 
     private volatile Instant nextStart = Instant.MIN;
     private @Nullable Instant lastTold;
@@ -71,7 +81,14 @@ final class ChannelConsumer {
     private volatile Instant nextCheck = Instant.MAX;
 
     ChannelConsumer(
-            RegisteredChannel channel, String subscription, MessageIntake intake, ConsumerManager.Shared shared) {
+            RegisteredChannel channel,
+            String subscription,
+            MessageIntake intake,
+            ConsumerManager.Shared shared,
+            NodeFlowControl.Share flow) {
+        this.streams = new PullStreams(subscription);
+        this.flow = flow;
+
         this.channel = channel;
         this.subscription = subscription;
         this.intake = intake;
@@ -79,7 +96,8 @@ final class ChannelConsumer {
     }
 
     void start() {
-        looks = shared.scheduler().scheduleWithFixedDelay(this::look, 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        looks = shared.scheduler()
+                .scheduleWithFixedDelay(Workers.surviving(this::look), 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
         check(channel);
     }
 
@@ -99,9 +117,16 @@ final class ChannelConsumer {
                 check(shared.channels().find(channel.id()).orElse(channel));
             }
             Subscriber current = subscriber;
-            if (current == null) {
+            if (inHand.get() == 0) {
+                flow.reset();
+            }
+            String pause = shared.pauses().reason(channel.id());
+            if (pause != null) {
+                pause(pause);
+            } else if (current == null) {
                 if (Instant.now().isAfter(nextStart)) {
                     shared.store().probe(); // without the lock: it may take as long as the pool's timeout
+                    shared.pauses().refresh(channel);
                     connect();
                 }
             } else if (current.state() == ApiService.State.FAILED) {
@@ -114,35 +139,68 @@ final class ChannelConsumer {
         }
     }
 
-    private synchronized void connect() {
-        if (condition.state() == State.STOPPED || Instant.now().isBefore(nextStart)) {
-            return; // stopped, or the database was away again, since it was asked
+    private synchronized void connect() throws IOException {
+        if (condition.state() == State.STOPPED
+                || Instant.now().isBefore(nextStart)
+                || shared.pauses().reason(channel.id()) != null) {
+            return; // stopped, paused, or the database was away again, since it was asked
         }
-        PullStreams mine = new PullStreams();
+        if (condition.state() == State.PAUSED) {
+            log.info("Channel {} resumes consuming {}", channel.id(), subscription);
+            condition = new Condition(State.CONNECTING, Instant.now(), null);
+        }
+        PullStreams mine = new PullStreams(subscription);
         streams = mine;
         intake.resume(() -> restart("the database takes no messages"));
-        Subscriber another = shared.connections()
-                .of(channel.id().key(), channel.config().connection())
-                .subscriber(
+        SubscriberFactory.Built built = shared.subscribers()
+                .build(
+                        shared.connections()
+                                .of(channel.id().key(), channel.config().connection()),
                         subscription,
                         channel.config().consumer(),
-                        mine,
-                        channel.config().policy().ack() == Ack.AFTER_STORE ? 1 : shared.deliveryThreads(),
-                        (message, reply) -> {
-                            progress = inHand.getAndIncrement() == 0 ? Instant.now() : progress;
-                            Received received = new Received(message, reply, this::answered, new AtomicBoolean());
-                            if (mine == streams) {
-                                intake.add(received);
-                            } else {
-                                received.nack();
-                            }
-                        },
-                        shared.stopTimeout());
-        subscriber = another;
-        var unused = another.startAsync();
+                        List.of(mine, flow),
+                        deliveryThreads(),
+                        (message, reply) -> receive(mine, message, reply));
+        subscriber = built.subscriber();
+        retireConnection = built.retireConnection();
+        var unused = built.subscriber().startAsync();
     }
 
-    private void answered() {
+    private int deliveryThreads() {
+        if (channel.config().policy().ack() == Ack.AFTER_STORE) {
+            return 0;
+        }
+        return shared.deliveryThreads() * channel.config().consumer().parallelPullCount();
+    }
+
+    private void receive(PullStreams from, PubsubMessage message, AckReplyConsumer reply) {
+        progress = inHand.getAndIncrement() == 0 ? Instant.now() : progress;
+        int size = message.getSerializedSize();
+        Received received = new Received(
+                message, reply, () -> answered(size), new AtomicBoolean(), new KeyReader(shared.reader(), null));
+        if (from == streams) {
+            intake.add(received);
+        } else {
+            received.nack();
+        }
+    }
+
+    /** Stops pulling. Outstanding messages are still stored. */
+    private synchronized void pause(String why) {
+        if (condition.state() != State.PAUSED && condition.state() != State.STOPPED) {
+            stopAsync(subscriber);
+            subscriber = null;
+            condition = new Condition(State.PAUSED, Instant.now(), null);
+            log.warn(
+                    "Channel {} pauses consuming {}: {}. Mind the subscription's retention",
+                    channel.id(),
+                    subscription,
+                    why);
+        }
+    }
+
+    private void answered(int size) {
+        flow.answered(size);
         progress = Instant.now();
         inHand.decrementAndGet();
     }
@@ -156,7 +214,11 @@ final class ChannelConsumer {
     }
 
     private void follow(PullStreams current) {
-        if (hangs()) {
+        String dead = current.probe();
+        if (dead != null) {
+            retireConnection.run();
+            restart(dead);
+        } else if (hangs()) {
             String error =
                     inHand + " messages in hand are neither stored nor given back. The database, or a bean that the"
                             + " channel names, does not return. Look at thread pubsub-store-"
@@ -178,7 +240,7 @@ final class ChannelConsumer {
 
     /** Gives back what the subscriber has in hand, and has another one started when the database answers. */
     private synchronized void restart(String why) {
-        streams = new PullStreams();
+        streams = new PullStreams(subscription);
         nextStart = Instant.now().plus(RESTART);
         stopAsync(subscriber);
         subscriber = null;
@@ -236,6 +298,7 @@ final class ChannelConsumer {
                 log.warn("The subscriber of channel {} did not end cleanly: {}", channel.id(), e.toString());
             }
         }
+        flow.reset();
     }
 
     ConsumerStatus status() {

@@ -1,19 +1,24 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.common.collect.Sets;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,6 +42,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
      * @param patience how long messages are kept in hand while the database is away, before they are given back
      * @param maxSilence after which a stream that delivers nothing is replaced; zero for never
      * @param deliveryThreads of each subscription with {@code policy.ack: afterCorrelation}
+     * @param maxOutstandingBytes of all subscriptions together
      */
     public record Shared(
             ChannelRegistry channels,
@@ -49,10 +55,20 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
             Duration patience,
             Duration maxSilence,
             int deliveryThreads,
-            EventPublisher events) {}
+            EventPublisher events,
+            SubscriberFactory subscribers,
+            ConsumerPauses pauses,
+            long maxOutstandingBytes,
+            MessageMemory storing,
+            MessageMemory delivering) {}
 
     private final Shared shared;
     private final Map<ChannelId, Consumers> consumers = new ConcurrentHashMap<>();
+    private final NodeFlowControl flow;
+
+    /** Deployed channels that cannot be used and have no consumer. Metrics report them as down. */
+    private final Set<ChannelId> reportedDown = new HashSet<>();
+
     private boolean running;
 
     /** The consumers of a channel, one for each subscription. */
@@ -60,18 +76,21 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
 
     public ConsumerManager(Shared shared) {
         this.shared = shared;
+        this.flow = new NodeFlowControl(shared.maxOutstandingBytes());
     }
 
     /** Starts the consumers of all channels; later ones start as they are deployed. */
     public synchronized void start() {
         running = true;
         shared.channels().consuming().forEach(this::channelAvailable);
+        channelsReconciled();
     }
 
     /** Stops all consumers, each in a bounded time, all at once. */
     public synchronized void stop() {
         running = false;
         stop(List.copyOf(consumers.values()));
+        channelsReconciled();
     }
 
     private void stop(List<Consumers> some) {
@@ -129,7 +148,10 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         started.all().forEach(ChannelConsumer::start);
         BooleanSupplier up = () ->
                 started.all().stream().allMatch(consumer -> consumer.status().isUp());
-        shared.events().measure(measures -> measures.consumes(channel.id(), up));
+        BooleanSupplier paused = () ->
+                started.all().stream().anyMatch(consumer -> consumer.status().state() == ConsumerStatus.State.PAUSED);
+        reportedDown.remove(channel.id());
+        shared.events().measure(measures -> measures.consumes(channel.id(), up, paused));
         log.info("Channel {} consumes {}", channel.id(), String.join(", ", channel.subscriptions()));
     }
 
@@ -138,7 +160,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         MessageIntake intake = channel.config().policy().ack() == Ack.AFTER_STORE || direct == null
                 ? new StoreThenAck(channel.id(), shared)
                 : new DeliverThenAck(channel.id(), shared, direct);
-        return new ChannelConsumer(channel, subscription, intake, shared);
+        return new ChannelConsumer(channel, subscription, intake, shared, flow.new Share());
     }
 
     private static boolean sameConsumers(RegisteredChannel a, RegisteredChannel b) {
@@ -154,5 +176,18 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         if (gone != null) {
             stop(List.of(gone));
         }
+    }
+
+    @Override
+    public synchronized void channelsReconciled() {
+        Set<ChannelId> down =
+                new HashSet<>(running ? shared.channels().unusable().keySet() : Set.of());
+        down.removeAll(consumers.keySet());
+        Sets.difference(reportedDown, down)
+                .forEach(channel -> shared.events().measure(measures -> measures.consumesNoMore(channel)));
+        Sets.difference(down, reportedDown).forEach(channel -> shared.events()
+                .measure(measures -> measures.consumes(channel, () -> false, () -> false)));
+        reportedDown.clear();
+        reportedDown.addAll(down);
     }
 }

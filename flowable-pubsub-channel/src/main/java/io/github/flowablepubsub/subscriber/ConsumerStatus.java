@@ -42,6 +42,8 @@ public record ConsumerStatus(
         /** The database takes no messages, or the client library can't start; a new subscriber is started when it can. */
         RESTARTING,
         /** Stopped with the node or the channel. */
-        STOPPED
+        STOPPED,
+        /** Does not pull for now, on purpose; it counts as up. */
+        PAUSED
     }
 }

@@ -53,21 +53,22 @@ final class DeliverThenAck extends MessageIntake {
             Uninterruptibles.sleepUninterruptibly(PAUSE);
             result = deliver(current.get(), received);
         }
-        switch (result) {
-            case DELIVERED, DUPLICATE -> {
-                received.ack();
-                int duplicates = result == DirectDelivery.Result.DUPLICATE ? 1 : 0;
-                count(1 - duplicates, duplicates);
-            }
-            case REJECTED, DATABASE_AWAY -> nack(received);
+        if (!received.answered().get()) {
+            nack(received);
         }
     }
 
     private DirectDelivery.Result deliver(RegisteredChannel current, Received received) {
-        List<Item> read = read(current, List.of(received));
-        return read == null
-                ? DirectDelivery.Result.DATABASE_AWAY
-                : delivery.deliver(read.get(0).row());
+        return shared.delivering().withRoomFor(received.size(), () -> {
+            List<Item> read = read(current, List.of(received));
+            if (read == null) {
+                return DirectDelivery.Result.DATABASE_AWAY;
+            }
+            return delivery.deliver(read.get(0).row(), result -> {
+                received.ack();
+                committed(result);
+            });
+        });
     }
 
     private void nack(Received received) {

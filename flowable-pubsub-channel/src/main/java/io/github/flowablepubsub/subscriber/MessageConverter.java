@@ -1,12 +1,13 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
@@ -14,21 +15,26 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the keys of Pub/Sub's messages and makes rows of them. A message that can't be read is kept raw. */
-record MessageConverter(MessageReader reader, MessageStore store) {
+record MessageConverter(MessageStore store) {
 
     private static final Logger log = LoggerFactory.getLogger(MessageConverter.class);
 
     private static final int MAX_TRIES = 3;
+
+    /** Memory may be short because of other work. The pauses add up to five seconds. */
+    private static final int MAX_TRIES_OUT_OF_MEMORY = 10;
+
+    private static final Duration PAUSE = Duration.ofMillis(110);
 
     /** Begins the attributes that Pub/Sub adds to what it moves to a dead-letter topic. */
     private static final String DEAD_LETTER_SOURCE = "CloudPubSubDeadLetterSource";
@@ -40,21 +46,17 @@ record MessageConverter(MessageReader reader, MessageStore store) {
      *
      * @throws RuntimeException when the database does not answer: nothing is known about the message then
      */
-    NewMessage convert(RegisteredChannel channel, PubsubMessage message) {
+    NewMessage convert(RegisteredChannel channel, Received received) {
         for (int tries = 1; ; tries++) {
             try {
-                return read(channel, message);
+                return read(channel, received);
             } catch (RuntimeException | Error e) {
-                if (tries < MAX_TRIES && DatabaseFailures.isDatabasesFault(e)) {
+                if (tries < MAX_TRIES_OUT_OF_MEMORY && DatabaseFailures.isOutOfMemory(e)) {
+                    Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(tries));
+                } else if (tries < MAX_TRIES && DatabaseFailures.isDatabasesFault(e)) {
                     store.probe(); // it may be another database, which the app's filter or deserializer asks
                 } else {
-                    log.warn(
-                            "The keys of message {} of channel {} can't be read; it is stored raw, and read again when it"
-                                    + " is delivered: {}",
-                            message.getMessageId(),
-                            channel.id(),
-                            e.getClass().getName());
-                    return raw(channel, message);
+                    return unread(channel, received, e);
                 }
             } finally {
                 var unused = Thread.interrupted(); // the app's filter or deserializer may have set it
@@ -62,14 +64,42 @@ record MessageConverter(MessageReader reader, MessageStore store) {
         }
     }
 
-    private NewMessage read(RegisteredChannel channel, PubsubMessage message) {
-        Incoming incoming = incoming(message);
-        Reading reading = reader.read(channel, incoming);
-        ChannelPolicy policy = channel.config().policy();
-        MessageKeys keys = MessageKeys.of(reading, message.getMessageId(), policy.order(), message.getOrderingKey());
-        String dedupKey = MessageKeys.dedupKey(reading, policy.deduplication().key(), incoming.attributes());
-        String hash = NewMessage.hash(incoming.body(), dedupKey == null ? "" : headers(channel, reading));
-        return row(channel, incoming, keys, InboxContent.of(incoming.body(), incoming.attributes()), hash, dedupKey);
+    private static NewMessage read(RegisteredChannel channel, Received received) {
+        Incoming incoming = incoming(received.message());
+        KeyReader.Result read =
+                received.keys().read(channel, incoming, received.message().getOrderingKey());
+        InboxContent content = InboxContent.of(incoming.body(), incoming.attributes());
+        if (isDirect(channel) && read.reading() instanceof Reading.Unreadable unreadable) {
+            return read.row(channel.id(), incoming, content, Reason.UNREADABLE, unreadable.error());
+        }
+        return row(channel, incoming, read, content, null);
+    }
+
+    /** A stored message gets its keys before it is delivered. One that is delivered directly cannot do without, and is nacked. */
+    private NewMessage unread(RegisteredChannel channel, Received received, Throwable failure) {
+        String names = DatabaseFailures.exceptionNames(failure);
+        if (isDirect(channel)) {
+            Incoming incoming = incoming(received.message());
+            return received.keys()
+                    .unread(channel, incoming, received.message().getOrderingKey())
+                    .row(
+                            channel.id(),
+                            incoming,
+                            InboxContent.raw(incoming.body(), incoming.attributes()),
+                            Reason.INFRASTRUCTURE_FAILED,
+                            "Its keys can't be read: " + names + Reason.MESSAGES + "none");
+        }
+        log.warn(
+                "The keys of message {} of channel {} can't be read; it is stored raw, and read again when it"
+                        + " is delivered: {}",
+                received.message().getMessageId(),
+                channel.id(),
+                names);
+        return raw(channel, received);
+    }
+
+    private static boolean isDirect(RegisteredChannel channel) {
+        return channel.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION;
     }
 
     private static Incoming incoming(PubsubMessage message) {
@@ -86,52 +116,35 @@ record MessageConverter(MessageReader reader, MessageStore store) {
                         .atOffset(ZoneOffset.UTC));
     }
 
-    /** Attributes that the event definition asks for. Others, such as a trace context, differ each time; so does metadata. */
-    private static String headers(RegisteredChannel channel, Reading reading) {
-        return !(reading instanceof Reading.Events read)
-                ? ""
-                : read.events().stream()
-                        .flatMap(event -> event.getPayloadInstances().stream())
-                        .filter(field -> field.getEventPayloadDefinition().isHeader()
-                                && !channel.config().isMetadata(field.getDefinitionName()))
-                        .map(field -> field.getDefinitionName() + "=" + field.getValue())
-                        .sorted()
-                        .collect(Collectors.joining("\n"));
-    }
-
     /** Makes a row with the body as bytes, and with no keys but those of attributes: every database takes it. */
-    NewMessage raw(RegisteredChannel channel, PubsubMessage message) {
-        Incoming incoming = incoming(message);
-        ChannelPolicy policy = channel.config().policy();
-        Reading none = new Reading.Filtered();
-        MessageKeys keys = MessageKeys.of(none, message.getMessageId(), policy.order(), message.getOrderingKey());
-        String dedupKey = MessageKeys.dedupKey(none, policy.deduplication().key(), incoming.attributes());
-        InboxContent content = InboxContent.raw(incoming.body(), incoming.attributes());
-        return row(channel, incoming, keys, content, NewMessage.hash(incoming.body(), ""), dedupKey);
+    NewMessage raw(RegisteredChannel channel, Received received) {
+        Incoming incoming = incoming(received.message());
+        KeyReader.Result unread =
+                received.keys().unread(channel, incoming, received.message().getOrderingKey());
+        return row(
+                channel,
+                incoming,
+                unread,
+                InboxContent.raw(incoming.body(), incoming.attributes()),
+                "Stored without its keys");
     }
 
     private static NewMessage row(
             RegisteredChannel channel,
             Incoming message,
-            MessageKeys keys,
+            KeyReader.Result read,
             InboxContent content,
-            String hash,
-            @Nullable String dedupKey) {
-        String parked = onArrival(channel, keys, message.attributes());
-        return new NewMessage(
+            @Nullable String note) {
+        String parked = onArrival(channel, read.keys(), message.attributes());
+        if (parked != null) {
+            return read.row(channel.id(), message, content, Reason.DEAD_LETTERED, parked);
+        }
+        return read.row(
                 channel.id(),
-                keys.tenantId(),
-                message.messageId(),
-                keys.eventKey(),
-                keys.correlationKey(),
-                keys.orderKey(),
+                message,
                 content,
-                hash,
-                message.orderingKey(),
-                message.publishedAt(),
-                dedupKey,
-                parked == null ? null : Reason.DEAD_LETTERED,
-                parked);
+                read.reading() instanceof Reading.Filtered ? Reason.FILTERED : null,
+                note);
     }
 
     /** Why a message is parked as it arrives; null when it is not. */

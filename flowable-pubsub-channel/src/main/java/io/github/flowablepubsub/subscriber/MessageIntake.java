@@ -1,9 +1,12 @@
 package io.github.flowablepubsub.subscriber;
 
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +40,7 @@ abstract class MessageIntake {
     MessageIntake(ChannelId channel, ConsumerManager.Shared shared) {
         this.channel = channel;
         this.shared = shared;
-        this.converter = new MessageConverter(shared.reader(), shared.store());
+        this.converter = new MessageConverter(shared.store());
     }
 
     /** Takes a message over from the client's thread. */
@@ -58,16 +61,57 @@ abstract class MessageIntake {
         try {
             shared.reader().refresh();
             return messages.stream()
-                    .map(received -> new Item(received, converter.convert(current, received.message())))
+                    .map(received -> new Item(received, converter.convert(current, received)))
                     .toList();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             log.warn("Can't read keys for channel {}: {}", channel, DatabaseFailures.summary(e));
             return null;
         }
     }
 
-    /** Messages were acked. */
-    final void count(int newMessages, int duplicateMessages) {
+    /** Counts and reports what was committed and acked. */
+    final void committed(MessageStore.Deduplicated result) {
+        count(result.fresh().size(), result.duplicateIds().size());
+        for (String conflict : result.ignoredConflicts()) {
+            log.warn("{}. Channel {} drops it as a duplicate (policy.deduplication.onConflict)", conflict, channel);
+            shared.events().measure(m -> m.conflicts(channel, 1));
+        }
+        for (NewMessage row : result.fresh()) {
+            Reason reason = row.reason();
+            if (reason == Reason.FILTERED) {
+                shared.events().publish(new InboxEvent.Discarded(identity(row), reason, null));
+            } else if (reason != null) {
+                log.warn(
+                        "Message parked as {} (channel {}, message {}): {}. {} Retry or discard it with PubSubInboxService, or by"
+                                + " SQL, see docs/operations.md",
+                        reason,
+                        channel,
+                        row.messageId(),
+                        row.error(),
+                        Reason.advice(reason.name()));
+
+                shared.events().publish(new InboxEvent.Parked(identity(row), reason, null));
+            }
+        }
+        if (!result.duplicateIds().isEmpty()) {
+            countDuplicates(result.duplicateIds());
+        }
+    }
+
+    private InboxEvent.Message identity(NewMessage row) {
+        return new InboxEvent.Message(channel, null, row.messageId(), row.eventKey(), row.correlationKey());
+    }
+
+    private void countDuplicates(List<String> messageIds) {
+        log.debug("{} duplicates of messages of channel {} acked: {}", messageIds.size(), channel, messageIds);
+        try {
+            shared.store().countDuplicates(channel, messageIds);
+        } catch (RuntimeException e) {
+            log.debug("Can't count duplicates on their rows; they are in the metrics only", e);
+        }
+    }
+
+    private void count(int newMessages, int duplicateMessages) {
         stored.addAndGet(newMessages);
         duplicates.addAndGet(duplicateMessages);
         lastMessage = Instant.now();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PullStreams implements ClientInterceptor {
 
-    /** The service answers a new stream at once. Old emulators don't: one that they have not refused by then is fine. */
+    /** The service answers a new stream at once. Old emulators don't: one that they have not refused by then is fine, if they answer a probe. */
     private static final Duration ACCEPTED_AFTER = Duration.ofSeconds(5);
 
     /** The library waits up to 10 seconds before it opens a new stream: what is over by then is no trouble. */
@@ -33,6 +33,11 @@ final class PullStreams implements ClientInterceptor {
     private volatile String endpoint = "Pub/Sub";
     private volatile Instant lastServed = Instant.now();
     private volatile @Nullable Status lastEnd;
+    private final ConnectionProbe probe;
+
+    PullStreams(String subscription) {
+        this.probe = new ConnectionProbe(subscription);
+    }
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
@@ -41,7 +46,18 @@ final class PullStreams implements ClientInterceptor {
             return call;
         }
         endpoint = String.valueOf(next.authority());
-        return new Stream<>(call);
+        return new Stream<>(call, next, options);
+    }
+
+    /** Probes a silent connection; returns what is wrong if it has turned out to be dead. */
+    @Nullable
+    String probe() {
+        if (probe.isDead()) {
+            return "no answer from " + endpoint + " within " + ConnectionProbe.TIMEOUT
+                    + ", so the connection is rebuilt; check the network and any proxy in between";
+        }
+        open.forEach(Stream::probeIfSilent);
+        return null;
     }
 
     /** Whether Pub/Sub serves one of them. */
@@ -96,14 +112,27 @@ final class PullStreams implements ClientInterceptor {
         private volatile Instant lastMessage = Instant.now();
         private volatile @Nullable Instant connected;
         private volatile boolean answered;
+        private final Instant opened = Instant.now();
 
-        Stream(ClientCall<Q, A> call) {
+        private final Channel channel;
+        private final CallOptions options;
+
+        Stream(ClientCall<Q, A> call, Channel channel, CallOptions options) {
             super(call);
+            this.channel = channel;
+            this.options = options;
+        }
+
+        void probeIfSilent() {
+            probe.probeIfSilent(channel, options, opened);
         }
 
         boolean isServed() {
             Instant since = connected;
-            return answered || (since != null && since.plus(ACCEPTED_AFTER).isBefore(Instant.now()));
+            return answered
+                    || (since != null
+                            && probe.hasHeardSince(opened)
+                            && since.plus(ACCEPTED_AFTER).isBefore(Instant.now()));
         }
 
         @Override
@@ -129,6 +158,7 @@ final class PullStreams implements ClientInterceptor {
             @Override
             public void onMessage(A message) {
                 answered = true;
+                probe.heard();
                 if (((StreamingPullResponse) message).getReceivedMessagesCount() > 0) {
                     lastMessage = Instant.now();
                 }

@@ -2,14 +2,17 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.delivery.KeyReader;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A message with the way to answer it. Only the first answer counts.
  *
  * @param onAnswer runs when it is acked or nacked
+ * @param keys keeps the filter's verdict while storing is retried
  */
-record Received(PubsubMessage message, AckReplyConsumer reply, Runnable onAnswer, AtomicBoolean answered) {
+record Received(
+        PubsubMessage message, AckReplyConsumer reply, Runnable onAnswer, AtomicBoolean answered, KeyReader keys) {
 
     void ack() {
         if (answered.compareAndSet(false, true)) {

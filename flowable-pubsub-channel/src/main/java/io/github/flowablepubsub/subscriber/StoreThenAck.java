@@ -2,29 +2,35 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.events.InboxEvent;
-import io.github.flowablepubsub.events.InboxEvent.Message;
+import io.github.flowablepubsub.delivery.KeyReader;
+import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.inbox.HookFailedException;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
 import io.github.flowablepubsub.inbox.NewMessage;
-import io.github.flowablepubsub.inbox.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * {@code policy.ack: afterStore}: stores messages, acks them when they are committed, and has the relay deliver them.
  *
- * <p>One thread does so for each subscription. It stores what has come in meanwhile in one transaction: a single message at once, a
+ * <p>One thread does so for each subscription, as long as messages come. It stores what has come in meanwhile in one transaction: a single message at once, a
  * burst in few. One bad message never harms its neighbours: a batch that fails is split until the bad one stands alone. While
  * the database is away, messages wait here; the client's flow control bounds how many. After a while they are given back.
  */
@@ -44,7 +50,8 @@ final class StoreThenAck extends MessageIntake {
     private static final int MAX_NAMED = 20;
 
     private final LinkedBlockingQueue<Received> incoming = new LinkedBlockingQueue<>();
-    private final Thread thread;
+    private final ExecutorService thread;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean stopping;
 
     /** Messages are given back, not stored: later ones of a key must not overtake those that were given back before. */
@@ -55,13 +62,15 @@ final class StoreThenAck extends MessageIntake {
     /** Ids and bytes of messages that the inbox can't take, since the last log line about them. */
     private final Map<String, Integer> unstorable = new LinkedHashMap<>();
 
+    /** Lanes of this batch in which the application's hook has refused a message. Later ones must not overtake it. */
+    private final Set<Lane> refusedByHook = new HashSet<>();
+
     private long nextUnstorableLine = System.nanoTime();
+    private long nextHookLine = System.nanoTime();
 
     StoreThenAck(ChannelId channel, ConsumerManager.Shared shared) {
         super(channel, shared);
-        this.thread = new Thread(this::run, "pubsub-store-" + channel.key());
-        this.thread.setDaemon(true);
-        this.thread.start();
+        this.thread = Workers.onDemand("pubsub-store-" + channel.key(), 1);
     }
 
     @Override
@@ -69,6 +78,32 @@ final class StoreThenAck extends MessageIntake {
         incoming.add(received);
         if (givingBack) {
             nackAll();
+        } else {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
+            try {
+                thread.execute(Workers.surviving(this::drain));
+            } catch (RejectedExecutionException stopped) {
+                nackAll();
+            } catch (OutOfMemoryError e) {
+                scheduled.set(false);
+                throw e;
+            }
+        }
+    }
+
+    private void drain() {
+        try {
+            run();
+        } finally {
+            scheduled.set(false);
+            if (!incoming.isEmpty()) {
+                schedule();
+            }
         }
     }
 
@@ -83,10 +118,13 @@ final class StoreThenAck extends MessageIntake {
     void stop(long timeoutMillis) {
         stopping = true;
         try {
-            thread.join(timeoutMillis);
-            givingBack = true;
-            thread.interrupt();
-            thread.join(1000);
+            schedule(); // waits a moment for what the client still hands over
+            thread.shutdown();
+            if (!thread.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
+                givingBack = true;
+                thread.shutdownNow();
+                var unused = thread.awaitTermination(1, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -103,11 +141,11 @@ final class StoreThenAck extends MessageIntake {
     private void run() {
         while (true) {
             List<Received> batch = nextBatch();
-            if (batch.isEmpty() && stopping) {
+            if (batch.isEmpty()) {
                 return;
             }
             try {
-                if (!batch.isEmpty() && !givingBack) {
+                if (!givingBack) {
                     storeWithPatience(batch);
                 }
             } catch (RuntimeException | Error e) {
@@ -116,8 +154,9 @@ final class StoreThenAck extends MessageIntake {
                                 + " delivers them again. Please report this as a defect of the Pub/Sub channel",
                         batch.size(),
                         e);
+            } finally {
+                nackUnanswered(batch);
             }
-            nackUnanswered(batch);
         }
     }
 
@@ -146,9 +185,10 @@ final class StoreThenAck extends MessageIntake {
     private void storeWithPatience(List<Received> batch) {
         long deadline = System.nanoTime() + shared.patience().toNanos();
         List<Received> left = batch;
+        refusedByHook.clear();
         while (true) {
             RegisteredChannel current = shared.channels().find(channel).orElse(null);
-            if (current == null || store(current, left)) {
+            if (current == null || storeWithinMemory(current, left)) {
                 return; // all answered, or undeployed meanwhile: Pub/Sub keeps them
             }
             left = batch.stream().filter(received -> !received.answered().get()).toList();
@@ -165,6 +205,11 @@ final class StoreThenAck extends MessageIntake {
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
+    }
+
+    private boolean storeWithinMemory(RegisteredChannel current, List<Received> messages) {
+        long bytes = messages.stream().mapToLong(Received::size).sum();
+        return shared.storing().withRoomFor(bytes, () -> store(current, messages));
     }
 
     /** Reads the keys of these messages, and stores and answers them in their order. Returns false when the database is away. */
@@ -185,7 +230,13 @@ final class StoreThenAck extends MessageIntake {
      * @param finalTry a message that stands alone is given back if it can't be stored now
      * @return false when the database is away
      */
-    private boolean storeOrSplit(RegisteredChannel current, List<Item> items, boolean finalTry) {
+    private boolean storeOrSplit(RegisteredChannel current, List<Item> all, boolean finalTry) {
+        List<Item> items = all.stream()
+                .filter(item -> !refusedByHook.contains(item.row().lane()))
+                .toList();
+        if (items.isEmpty()) {
+            return true; // what is left unanswered is nacked with the batch
+        }
         try {
             commitAndAck(current, items);
             return true;
@@ -202,6 +253,10 @@ final class StoreThenAck extends MessageIntake {
                 int half = items.size() / 2;
                 return storeOrSplit(current, items.subList(0, half), false)
                         && storeOrSplit(current, items.subList(half, items.size()), false);
+            } else if (HookFailedException.isCauseOf(e)) {
+                refusedByHook.add(items.get(0).row().lane());
+                reportHookFailure(items.get(0), e);
+                return true;
             } else if (finalTry) {
                 giveBackUnstorable(items.get(0).received(), e);
                 return true;
@@ -212,6 +267,10 @@ final class StoreThenAck extends MessageIntake {
 
     /** Whether the database is away. A statement that is too large fails in the same way, so a probe tells them apart. */
     private boolean isAway(Throwable failure, List<Item> items) {
+        if (HookFailedException.isCauseOf(failure)) {
+            return DatabaseFailures.kind(failure) != FailureKind.PROCESS
+                    || shared.store().isAway();
+        }
         long bytes = items.stream().mapToLong(item -> item.received().size()).sum();
         boolean tooLarge = bytes >= LARGE && DatabaseFailures.breaksConnection(failure);
         return tooLarge ? shared.store().isAway() : DatabaseFailures.isDatabasesFault(failure);
@@ -227,7 +286,7 @@ final class StoreThenAck extends MessageIntake {
                 item.row().messageId(),
                 channel,
                 DatabaseFailures.summary(failure));
-        return new Item(item.received(), converter.raw(current, item.received().message()));
+        return new Item(item.received(), converter.raw(current, item.received()));
     }
 
     /**
@@ -252,52 +311,39 @@ final class StoreThenAck extends MessageIntake {
         }
     }
 
+    /** Once a minute: without a retry policy the message comes back at once. */
+    private void reportHookFailure(Item item, Throwable failure) {
+        log.debug("Failure of the StoreHook", failure);
+        if (System.nanoTime() - nextHookLine >= 0) {
+            nextHookLine = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            log.error(
+                    "The StoreHook failed for message {} of channel {}: {}. The message is nacked, and Pub/Sub"
+                            + " redelivers it. Fix the hook; its exception is logged at DEBUG",
+                    item.row().messageId(),
+                    channel,
+                    DatabaseFailures.exceptionNames(failure));
+        }
+    }
+
     private void commitAndAck(RegisteredChannel current, List<Item> items) {
         Deduplicated result = commit(current, items.stream().map(Item::row).toList());
         items.forEach(item -> item.received().ack());
         shared.relay()
                 .offer(result.fresh().stream().map(NewMessage::lane).distinct().toList());
-        count(result.fresh().size(), result.duplicateIds().size());
-        for (NewMessage row : result.fresh()) {
-            Reason reason = row.reason();
-            if (reason != null) {
-                log.warn(
-                        "Message parked as {} (channel {}, message {}): {}. {} Retry or discard it with PubSubInboxService, or by"
-                                + " SQL, see docs/operations.md",
-                        reason,
-                        channel,
-                        row.messageId(),
-                        row.error(),
-                        Reason.advice(reason.name()));
-                Message message = new Message(channel, null, row.messageId(), row.eventKey(), row.correlationKey());
-                shared.events().publish(new InboxEvent.Parked(message, reason, null));
-            }
-        }
-        if (!result.duplicateIds().isEmpty()) {
-            countDuplicates(result.duplicateIds());
-        }
+        committed(result);
     }
 
     private Deduplicated commit(RegisteredChannel current, List<NewMessage> rows) {
-        Duration window = current.config().policy().deduplication().window();
+
         for (int collisions = 1; ; collisions++) {
             try {
-                return shared.store().store(channel, rows, window);
+                return shared.store().store(channel, rows, KeyReader.keyPolicy(current));
             } catch (RuntimeException e) {
                 boolean collision = DatabaseFailures.isDuplicateKey(e) || DatabaseFailures.kind(e) == FailureKind.RACE;
                 if (!collision || collisions >= MAX_COLLISIONS) {
                     throw e;
                 }
             }
-        }
-    }
-
-    private void countDuplicates(List<String> messageIds) {
-        log.debug("{} duplicates of messages of channel {} acked: {}", messageIds.size(), channel, messageIds);
-        try {
-            shared.store().countDuplicates(channel, messageIds);
-        } catch (RuntimeException e) {
-            log.debug("Can't count duplicates on their rows; they are in the metrics only", e);
         }
     }
 }

@@ -138,6 +138,13 @@
         select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where CORRELATION_ID_ = #{correlationId} for update skip locked
     </select>
 
+    <select id="sendJobs" resultType="string" flushCache="true">
+        select ID_ from ${prefix}ACT_RU_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_TIMER_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_SUSPENDED_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event'
+    </select>
+
     <select id="jobsOf" resultType="string" flushCache="true">
         select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where CORRELATION_ID_ = #{correlationId} union all
         select ID_ from ${prefix}ACT_RU_JOB where CORRELATION_ID_ = #{correlationId} union all

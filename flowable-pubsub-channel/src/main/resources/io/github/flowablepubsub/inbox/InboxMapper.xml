@@ -13,14 +13,35 @@
         <include refid="pubsub.insert"/> into ${prefix}FLW_PUBSUB_INBOX (
             CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
             ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_, ORDERING_KEY_, PUBLISHED_AT_, RECEIVED_AT_,
-            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_)
+            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_)
         values (#{channel.key}, #{channel.tenantId}, #{tenantId}, #{messageId}, #{bodyHash}, #{eventKey,jdbcType=VARCHAR},
             #{correlationKey,jdbcType=VARCHAR}, #{orderKey},
             0, current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
             #{content.attributes}, #{orderingKey,jdbcType=VARCHAR},
             <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
-            0, #{state}, #{reason,jdbcType=VARCHAR}, #{error,jdbcType=VARCHAR}, #{dedupKey,jdbcType=VARCHAR})
+            0, #{state}, #{reason,jdbcType=VARCHAR}, #{error,jdbcType=VARCHAR}, #{dedupKey,jdbcType=VARCHAR},
+            case when #{state} = 'DISCARDED' then current_timestamp(6) end)
     </insert>
+
+    <sql id="publication">
+        MESSAGE_ID_, <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_,
+            BODY_HASH_, ATTRIBUTES_, CLEARED_
+        from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+    </sql>
+
+    <select id="publications" resultType="io.github.flowablepubsub.inbox.InboxMapper$Publication" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="publication"/> and MESSAGE_ID_ = #{id}
+        union all
+        select <include refid="publication"/> and MESSAGE_ID_ between #{first} and #{last}
+    </select>
+
+    <update id="rekey">
+        update ${prefix}FLW_PUBSUB_INBOX
+        set TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
+            CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey}
+            <if test="message.dedupKey() != null">, DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}</if>
+        where ID_ = #{id}
+    </update>
 
     <select id="lockMessages" resultType="long" flushCache="true">
         select ID_ from ${prefix}FLW_PUBSUB_INBOX
@@ -119,7 +140,7 @@
     </select>
 
     <!-- A statement of its own after the lock: it must see what the last holder did. Its questions are ordered reads of the first
-         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. -->
+         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is MessageMemory.SMALL. -->
     <select id="oldestOpen" resultType="io.github.flowablepubsub.inbox.InboxRow" flushCache="true">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
@@ -132,29 +153,65 @@
             <include refid="pubsub.micros"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
             <include refid="pubsub.micros"><property name="column" value="r.EXPIRES_AT_"/></include> EXPIRES_AT_,
             <include refid="pubsub.micros"><property name="column" value="r.FAILED_SINCE_"/></include> FAILED_SINCE_,
-            r.PAYLOAD_, r.PAYLOAD_BYTES_, r.ATTRIBUTES_, r.ORDERING_KEY_, r.CLEARED_,
+            case when octet_length(r.PAYLOAD_) &lt;= 262144 then r.PAYLOAD_ end PAYLOAD_,
+            case when octet_length(r.PAYLOAD_BYTES_) &lt;= 262144 then r.PAYLOAD_BYTES_ end PAYLOAD_BYTES_,
+            r.ATTRIBUTES_, r.ORDERING_KEY_, r.CLEARED_,
             <include refid="pubsub.micros"><property name="column" value="r.WAITING_SINCE_"/></include> WAITING_SINCE_,
             <include refid="pubsub.micros"><property name="column" value="r.ALARMED_AT_"/></include> ALARMED_AT_,
-            case when (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
+            case when (select a.ID_ from ${prefix}FLW_PUBSUB_INBOX a
+                where a.CHANNEL_KEY_ = #{channel.key} and a.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+                    and a.STATE_ = 'WAITING' and a.ORDER_KEY_ = #{orderKey}
+                order by a.CHANNEL_KEY_, a.CHANNEL_TENANT_ID_, a.STATE_, a.ORDER_KEY_, a.EVENT_KEY_,
+                    a.PUBLISHED_AT_, a.ID_ limit 1) is null then 'NONE'
+            when (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
                 where w.CHANNEL_KEY_ = #{channel.key} and w.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = #{orderKey} and w.EVENT_KEY_ = r.EVENT_KEY_
                 and w.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_
                 and (w.PUBLISHED_AT_ &lt; r.PUBLISHED_AT_ or w.ID_ &lt; r.ID_)
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
-                    w.PUBLISHED_AT_, w.ID_ limit 1) is null then 0 else 1 end BLOCKED_,
+                    w.PUBLISHED_AT_, w.ID_ limit 1) is null then 'SOME' else 'OLDER_OF_SAME_EVENT' end OTHERS_WAITING_,
             case when (select m.ID_ from ${prefix}FLW_PUBSUB_INBOX m
                 where m.CHANNEL_KEY_ = #{channel.key} and m.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and m.STATE_ = 'OPEN' and m.ORDER_KEY_ = #{orderKey}
                 and m.PUBLISHED_AT_ >= r.PUBLISHED_AT_ and m.ID_ &lt;&gt; r.ID_
                 order by m.CHANNEL_KEY_, m.CHANNEL_TENANT_ID_, m.STATE_, m.ORDER_KEY_, m.PUBLISHED_AT_, m.ID_
                 limit 1) is null then 0 else 1 end MORE_,
-            <include refid="pubsub.clock"/> NOW_
+            <include refid="pubsub.clock"/> NOW_,
+            <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
         from ${prefix}FLW_PUBSUB_INBOX r
         where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
             and r.ORDER_KEY_ = #{orderKey} and r.STATE_ = 'OPEN'
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
         limit 1
     </select>
+
+    <sql id="bodyBytes">coalesce(octet_length(r.PAYLOAD_), octet_length(r.PAYLOAD_BYTES_), 0) BODY_BYTES_</sql>
+
+    <sql id="position">
+        <include refid="pubsub.select"/> r.ID_,
+            <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_MICROS_,
+            r.EVENT_KEY_, case when r.REASON_ = 'HELD_BACK' then 1 else 0 end HELD_BACK_, <include refid="bodyBytes"/>
+        from ${prefix}FLW_PUBSUB_INBOX r
+        where r.CHANNEL_KEY_ = #{lane.channel.key} and r.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
+            and r.ORDER_KEY_ = #{lane.orderKey}
+    </sql>
+
+    <select id="nextWaiting" resultType="io.github.flowablepubsub.inbox.InboxMapper$Position" flushCache="true">
+        <include refid="position"/> and r.STATE_ = 'WAITING' and r.EVENT_KEY_ > #{afterEventKey}
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
+    </select>
+
+    <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. -->
+    <select id="oldest" resultType="io.github.flowablepubsub.inbox.InboxMapper$Position" flushCache="true">
+        <include refid="position"/> and r.STATE_ =
+        <choose><when test="state.name() == 'PARKED'">'PARKED'</when><otherwise>'OPEN'</otherwise></choose>
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
+    </select>
+
+    <update id="unmark">
+        update ${prefix}FLW_PUBSUB_INBOX
+        set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR} where ID_ = #{id}
+    </update>
 
     <update id="change">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -228,9 +229,11 @@ class PipelineTest {
 
     /** Also an error that no parser should throw leaves no message unanswered. */
     @Test
-    void javaPubsub637And24_anErrorInAnAppsOwnPartIsAckedAndParked() {
-        InboxTable.Row row = parked(publish("fehler"));
-        assertThat(row.error()).contains("NoClassDefFoundError");
+    void javaPubsub637And24_anErrorInAnAppsOwnPartIsAckedAndRetried() {
+        String id = publish("fehler");
+        await().untilAsserted(() ->
+                assertThat(lab.inbox.messageInState(id, "OPEN").reason()).isEqualTo("INFRASTRUCTURE_FAILED"));
+        assertThat(lab.inbox.messageInState(id, "OPEN").error()).contains("NoClassDefFoundError", "libraries");
         lab.server.awaitEmpty("sammel-sub", Duration.ofSeconds(60));
         String instance = lab.startOrder("auf-eins", "e1");
         lab.inbox.messageInState(publish("eins:e1"), "DONE");

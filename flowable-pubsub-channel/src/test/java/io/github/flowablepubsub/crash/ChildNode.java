@@ -37,13 +37,20 @@ final class ChildNode implements AutoCloseable {
      * @param hang where it is to hang, see there
      */
     static ChildNode start(String name, String endpoint, Database database, ChildMain.Hang hang, CrashNode.Role role) {
+        return start(name, endpoint, database, hang, role, "384m");
+    }
+
+    /** The same with this heap. It exits when that is exhausted. */
+    static ChildNode start(
+            String name, String endpoint, Database database, ChildMain.Hang hang, CrashNode.Role role, String heap) {
         try {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-XX:TieredStopAtLevel=1",
                             "-XX:+UseSerialGC",
-                            "-Xmx384m",
+                            "-Xmx" + heap,
+                            "-XX:+ExitOnOutOfMemoryError",
                             "-cp",
                             System.getProperty("java.class.path"),
                             ChildMain.class.getName(),

@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The network between apps and Pub/Sub, which breaks on demand. */
@@ -13,6 +15,7 @@ final class TcpProxy implements AutoCloseable {
 
     private final int target;
     private final ServerSocket server;
+    private final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
     /** Leads to this port. */
@@ -40,10 +43,20 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to) throws IOException {
+    /** Connections that are open now carry nothing any more, and stay open; new ones are as always. */
+    void freeze() {
+        frozen.addAll(sockets);
+    }
+
+    private void copy(Socket from, Socket to) throws IOException {
         try (from;
                 to) {
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] buffer = new byte[8192];
+            for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
+                if (!frozen.contains(from)) {
+                    to.getOutputStream().write(buffer, 0, read);
+                }
+            }
         }
     }
 

@@ -84,9 +84,12 @@ class DecisionTest {
                 false,
                 waiting == null ? null : waiting.since(),
                 waiting == null ? null : waiting.alarmedAt(),
+                InboxRow.OthersWaiting.NONE,
                 false,
-                false,
-                now);
+                now,
+                0L,
+                null,
+                false);
     }
 
     static Stream<Arguments> ends() {

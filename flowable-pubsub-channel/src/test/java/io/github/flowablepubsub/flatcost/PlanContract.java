@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.lab.StatementCost;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -134,6 +135,18 @@ abstract class PlanContract {
                         InboxMapper.class,
                         "oldestHeldBack",
                         Map.of("lane", new Lane(channel, "held"), "eventKey", "e")));
+        costs.put(
+                "next waiting event",
+                cost.of(
+                        InboxMapper.class,
+                        "nextWaiting",
+                        Map.of("lane", new Lane(channel, "held"), "afterEventKey", "")));
+        costs.put(
+                "oldest parked",
+                cost.of(
+                        InboxMapper.class,
+                        "oldest",
+                        Map.of("lane", new Lane(channel, "stuck"), "state", MessageState.PARKED)));
         costs.put("waiting for nothing", cost.of(InboxMapper.class, "waitingWithoutReason", Map.of("limit", PAGE)));
         costs.put("next key", cost.of(InboxMapper.class, "nextOrderKey", Map.of("channel", channel, "after", "busy")));
         costs.put("due", cost.of(InboxMapper.class, "due", Map.of("channels", List.of(from), "limit", PAGE)));
@@ -174,6 +187,8 @@ abstract class PlanContract {
         assertGrowsByNoMoreThan(20, "head of a busy key");
         assertGrowsByNoMoreThan(20, "head behind many held back");
         assertGrowsByNoMoreThan(20, "next held back");
+        assertGrowsByNoMoreThan(20, "next waiting event");
+        assertGrowsByNoMoreThan(20, "oldest parked");
         assertGrowsByNoMoreThan(20, "waiting for nothing");
     }
 

@@ -90,7 +90,7 @@ interface ColumnContract {
         bench().store(
                         channel,
                         List.of(InboxBench.message(channel, "1", "key", "event", InboxBench.NOON, body.bytes())));
-        assertThat(bench().head(channel, "key").content().body()).isEqualTo(body.bytes());
+        assertThat(bench().call(bench().head(channel, "key")::incoming).body()).isEqualTo(body.bytes());
     }
 
     @Test

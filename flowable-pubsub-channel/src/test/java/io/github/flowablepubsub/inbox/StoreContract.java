@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
 import io.github.flowablepubsub.lab.InboxTable;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -163,5 +165,53 @@ interface StoreContract {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Google's own publish retries share an id, and may differ in their publish time. */
+    @Test
+    default void theSameIdAndContentAtANearbyTimeIsADuplicate() {
+        ChannelId channel = bench().newChannel();
+        bench().store(channel, List.of(published(channel, "a", 0), published(channel, "a", 35)));
+        bench().store(channel, List.of(published(channel, "a", -35)));
+        assertThat(rows(channel)).hasSize(1);
+
+        bench().store(channel, List.of(published(channel, "other topic", 10), published(channel, "other topic", 20)));
+        bench().store(channel, List.of(published(channel, "other topic", 45)));
+        assertThat(rows(channel)).extracting(InboxTable.Row::payload).containsExactly("a", "other topic");
+    }
+
+    @Test
+    default void aReusedIdLosesNothing() {
+        ChannelId channel = bench().newChannel();
+        NewMessage first = published(channel, "", 0);
+        NewMessage otherAttributes = new NewMessage(
+                channel,
+                "",
+                "1",
+                "event",
+                "key",
+                "key",
+                InboxContent.of(new byte[0], Map.of("n", "2")),
+                first.bodyHash(),
+                null,
+                first.publishedAt().plusNanos(1000),
+                null,
+                null,
+                null);
+        List<NewMessage> all =
+                List.of(first, otherAttributes, published(channel, "other body", 5), published(channel, "", 120_000));
+        all.forEach(message -> bench().store(channel, List.of(message)));
+        bench().store(channel, all);
+        assertThat(rows(channel)).hasSize(4);
+    }
+
+    private static NewMessage published(ChannelId channel, String body, int millis) {
+        return InboxBench.message(
+                channel,
+                "1",
+                "key",
+                "event",
+                InboxBench.NOON.plus(Duration.ofMillis(millis)),
+                body.getBytes(StandardCharsets.UTF_8));
     }
 }

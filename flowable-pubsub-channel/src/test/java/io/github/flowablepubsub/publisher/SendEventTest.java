@@ -8,6 +8,7 @@ import static io.github.flowablepubsub.lab.Models.service;
 import static io.github.flowablepubsub.lab.Models.userTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -15,6 +16,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.flowable.engine.ManagementService;
@@ -23,6 +25,8 @@ import org.flowable.eventregistry.api.OutboundEvent;
 import org.flowable.job.api.Job;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An outbound channel: a send-event task publishes, at least once, and a receiver that looks at the event's id takes it once. */
 class SendEventTest {
@@ -292,5 +296,52 @@ class SendEventTest {
                 .hasStackTraceContaining("topic: is missing")
                 .hasStackTraceContaining("did you mean topic?")
                 .hasStackTraceContaining("from PT1S to PT10M");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"P1D", "PT0S"})
+    void aReplyWaitsUntilItsRequestIsSent(String timeToLive) {
+        String name = "early" + timeToLive;
+        LAB.channel(
+                name + "Reply",
+                "{\"buffer\": {\"timeToLive\": \"%s\"}}".formatted(timeToLive),
+                "{\"fixedValue\": \"reply\"}");
+        LAB.node.deployEvents(Map.of(
+                "reply.event", event("reply"), "request.event", event("request"), "out.channel", outbound(name, "")));
+        LAB.node.deployProcess(chain(
+                name,
+                sendEvent(
+                        "ask",
+                        "request",
+                        name,
+                        "flowable:triggerable=\"true\"",
+                        "<flowable:triggerEventType>reply</flowable:triggerEventType>"
+                                + "<flowable:triggerEventCorrelationParameter name=\"auftragId\" value=\"${auftragId}\"/>"),
+                userTask("answered")));
+        ManagementService jobs = LAB.node.engine.getManagementService();
+        String instance = LAB.startOrder(name, name);
+        // The topic is missing, so the request is not out.
+        Job failed = await().until(
+                        () -> jobs.createTimerJobQuery()
+                                .processInstanceId(instance)
+                                .singleResult(),
+                        Objects::nonNull);
+        String dead = jobs.moveJobToDeadLetterJob(failed.getId()).getId();
+
+        String reply = LAB.publish(name + "Reply", "{\"auftragId\": \"" + name + "\"}");
+        eventually(
+                "attempted",
+                () -> LAB.inbox
+                                .rows("ATTEMPTS_ > 0 and MESSAGE_ID_ = '" + reply + "'")
+                                .size()
+                        == 1);
+        assertThat(LAB.tasks(instance)).isZero();
+        assertThat(LAB.inbox.messageInState(reply, "WAITING").error()).contains("has not sent its request");
+
+        LAB.server.createTopic(name);
+        jobs.moveDeadLetterJobToExecutableJob(dead, 1);
+        LAB.inbox.messageInState(reply, "DONE");
+        assertThat(LAB.server.published(name)).hasSize(1);
+        assertThat(LAB.tasks(instance)).isOne();
     }
 }

@@ -22,11 +22,13 @@ final class MicrometerMeasures implements Measures {
 
     private static final String MESSAGES = "flowable.pubsub.messages.";
     private static final String UP = "flowable.pubsub.consumer.up";
+    private static final String PAUSED = "flowable.pubsub.consumer.paused";
     private static final String DOUBLES = "flowable.pubsub.subscriptions.double";
     private static final String NONE = "none";
 
     private final MeterRegistry registry;
     private final Map<ChannelId, BooleanSupplier> consumers = new ConcurrentHashMap<>();
+    private final Map<ChannelId, BooleanSupplier> pauses = new ConcurrentHashMap<>();
 
     MicrometerMeasures(MeterRegistry registry) {
         this.registry = registry;
@@ -54,7 +56,8 @@ final class MicrometerMeasures implements Measures {
         registry.counter(MESSAGES + "rejected", of(channel, reason)).increment();
     }
 
-    private void conflicts(ChannelId channel, int messages) {
+    @Override
+    public void conflicts(ChannelId channel, int messages) {
         registry.counter(MESSAGES + "conflicts", of(channel)).increment(messages);
     }
 
@@ -70,7 +73,7 @@ final class MicrometerMeasures implements Measures {
             count("correlated", delivered.message(), delivered.reason());
         } else if (event instanceof InboxEvent.Parked parked) {
             count("parked", parked.message(), parked.reason());
-            conflicts(parked.message().channel(), parked.reason() == Reason.DUPLICATE_CONFLICT ? 1 : 0);
+
         } else if (event instanceof InboxEvent.Alarmed alarmed) {
             count("alarmed", alarmed.message(), alarmed.reason());
         } else if (event instanceof InboxEvent.Repaired repaired) {
@@ -106,6 +109,23 @@ final class MicrometerMeasures implements Measures {
                 .register(registry);
     }
 
+    @Override
+    public void consumes(ChannelId channel, BooleanSupplier up, BooleanSupplier paused) {
+        consumes(channel, up);
+        pauses.put(channel, paused);
+        Gauge.builder(PAUSED, () -> isPaused(channel.key()) ? 1 : 0)
+                .description("1 while this node has paused pulling its messages")
+                .tags(of(channel))
+                .strongReference(true)
+                .register(registry);
+    }
+
+    private boolean isPaused(String channelKey) {
+        return pauses.entrySet().stream()
+                .anyMatch(pause -> pause.getKey().key().equals(channelKey)
+                        && pause.getValue().getAsBoolean());
+    }
+
     private boolean isUp(String channelKey) {
         return consumers.entrySet().stream()
                 .filter(consumer -> consumer.getKey().key().equals(channelKey))
@@ -115,10 +135,12 @@ final class MicrometerMeasures implements Measures {
     @Override
     public void consumesNoMore(ChannelId channel) {
         consumers.remove(channel);
+        pauses.remove(channel);
         Gauge gauge = registry.find(UP).tags(of(channel)).gauge();
         if (gauge != null
                 && consumers.keySet().stream().noneMatch(other -> other.key().equals(channel.key()))) {
             registry.remove(gauge);
+            registry.find(PAUSED).tags(of(channel)).gauges().forEach(registry::remove);
         }
     }
 

@@ -1,0 +1,118 @@
+package io.github.flowablepubsub.connection;
+
+import com.google.api.core.ApiService;
+import com.google.api.gax.core.FixedExecutorProvider;
+import com.google.api.gax.grpc.GrpcTransportChannel;
+import com.google.api.gax.rpc.FixedTransportChannelProvider;
+import com.google.cloud.pubsub.v1.MessageReceiver;
+import com.google.cloud.pubsub.v1.Subscriber;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the subscribers of one node on shared gRPC connections and threads. Thread safe. */
+public final class SubscriberFactory {
+    private final ScheduledExecutorService background = executor("pubsub-client-%d", 4);
+
+    /** One thread, which preserves the order of each stream. */
+    private final ScheduledExecutorService callbacks = executor("pubsub-receive", 1);
+
+    private final Map<PubSubConnection, AtomicReference<@Nullable SharedTransport>> newest = new ConcurrentHashMap<>();
+    private final long maxOutstandingBytes;
+    private final Duration stopTimeout;
+
+    public SubscriberFactory(long maxOutstandingBytes, Duration stopTimeout) {
+        this.maxOutstandingBytes = maxOutstandingBytes;
+        this.stopTimeout = stopTimeout;
+    }
+
+    /**
+     * A subscriber that is not started yet.
+     *
+     * @param retireConnection call when its connection is dead: later subscribers get a new one
+     */
+    public record Built(Subscriber subscriber, Runnable retireConnection) {}
+
+    /** Builds a subscriber with so many threads that call the receiver; 0 for a receiver that never blocks, and can use the shared thread */
+    public Built build(
+            PubSubConnection connection,
+            String subscription,
+            ConsumerSettings settings,
+            List<ClientInterceptor> interceptors,
+            int ownThreads,
+            MessageReceiver receiver)
+            throws IOException {
+        Subscriber.Builder builder = connection
+                .subscriberBuilder(subscription, settings, receiver, stopTimeout)
+                .setFlowControlSettings(PubSubConnection.flowControl(settings, maxOutstandingBytes))
+                .setSystemExecutorProvider(FixedExecutorProvider.create(background))
+                .setExecutorProvider(FixedExecutorProvider.create(
+                        ownThreads == 0 ? callbacks : executor("pubsub-deliver-%d", ownThreads)));
+        SharedTransport transport = reserve(connection, settings.parallelPullCount());
+        ManagedChannel lease = transport.lease(settings.parallelPullCount(), interceptors);
+        try {
+            Subscriber subscriber = builder.setChannelProvider(
+                            FixedTransportChannelProvider.create(GrpcTransportChannel.create(lease)))
+                    .setCredentialsProvider(transport.credentials())
+                    .build();
+            subscriber.addListener(
+                    new ApiService.Listener() {
+                        @Override
+                        public void terminated(ApiService.State from) {
+                            lease.shutdown();
+                        }
+
+                        @Override
+                        public void failed(ApiService.State from, Throwable failure) {
+                            lease.shutdown();
+                        }
+                    },
+                    Runnable::run);
+            return new Built(subscriber, transport::retire);
+        } catch (RuntimeException | Error e) {
+            lease.shutdown();
+            throw e;
+        }
+    }
+
+    private SharedTransport reserve(PubSubConnection connection, int streams) throws IOException {
+        var slot = newest.computeIfAbsent(connection, any -> new AtomicReference<>());
+        // A lock for each endpoint and identity: finding credentials may take long.
+        synchronized (slot) {
+            SharedTransport transport = slot.get();
+            while (transport == null || !transport.tryReserve(streams)) {
+                transport = new SharedTransport(connection.connect(FixedExecutorProvider.create(background)));
+                slot.set(transport);
+            }
+            return transport;
+        }
+    }
+
+    /** Its threads end when they are idle, so it needs no shutdown. */
+    private static ScheduledExecutorService executor(String name, int threads) {
+        var executor = new ScheduledThreadPoolExecutor(
+                threads,
+                new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build());
+        executor.setKeepAliveTime(10, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        executor.setRemoveOnCancelPolicy(true);
+        return executor;
+    }
+
+    /** Ends the timers of subscribers that did not stop cleanly. */
+    public void close() {
+        background.shutdownNow();
+        callbacks.shutdownNow();
+    }
+}

@@ -1,0 +1,111 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.MessageKeys;
+import io.github.flowablepubsub.channel.MessageReader;
+import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.Reason;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys of one message, as often as that takes. The channel's filter is asked until it has answered once.
+ *
+ * <p>A row has an event key only if the filter has passed its message. That is how the verdict reaches the delivery.
+ */
+public final class KeyReader {
+    private final MessageReader reader;
+    private @Nullable String retainedAs;
+    private boolean filtered;
+
+    /** Takes the event key of the message's row; null if it has none, or no row yet */
+    public KeyReader(MessageReader reader, @Nullable String eventKey) {
+        this.reader = reader;
+        this.retainedAs = eventKey;
+    }
+
+    /**
+     * What a row is found and compared by.
+     *
+     * @param headers the header fields that count for deduplication
+     */
+    public record Result(Reading reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
+
+        /** The row for a message with these keys. */
+        public NewMessage row(
+                ChannelId channel,
+                Incoming message,
+                InboxContent content,
+                @Nullable Reason reason,
+                @Nullable String error) {
+            return new NewMessage(
+                    channel,
+                    keys.tenantId(),
+                    message.messageId(),
+                    keys.eventKey(),
+                    keys.correlationKey(),
+                    keys.orderKey(),
+                    content,
+                    NewMessage.hash(message.body(), headers),
+                    message.orderingKey(),
+                    message.publishedAt(),
+                    dedupKey,
+                    reason,
+                    error);
+        }
+    }
+
+    public static MessageStore.KeyPolicy keyPolicy(RegisteredChannel channel) {
+        var policy = channel.config().policy().deduplication();
+        return new MessageStore.KeyPolicy(policy.window(), policy.onConflict() == ChannelPolicy.OnConflict.IGNORE);
+    }
+
+    /** Reads the message; its Pub/Sub ordering key is empty if it has none. */
+    public Result read(RegisteredChannel channel, Incoming message, String orderingKey) {
+        Reading reading;
+        if (filtered) {
+            reading = new Reading.Filtered();
+        } else if (retainedAs != null) {
+            reading = reader.readUnfiltered(channel, message);
+        } else {
+            reading = reader.read(channel, message, eventKey -> retainedAs = Keys.indexed(eventKey));
+        }
+        filtered = reading instanceof Reading.Filtered;
+        return result(channel, message, orderingKey, reading);
+    }
+
+    /** The keys that need no reading of the body. */
+    public Result unread(RegisteredChannel channel, Incoming message, String orderingKey) {
+        return result(channel, message, orderingKey, filtered ? new Reading.Filtered() : new Reading.Unreadable(""));
+    }
+
+    private Result result(RegisteredChannel channel, Incoming message, String orderingKey, Reading reading) {
+        ChannelPolicy policy = channel.config().policy();
+        MessageKeys keys = MessageKeys.of(reading, message.messageId(), policy.order(), orderingKey);
+        if (keys.eventKey() == null) {
+            keys = new MessageKeys(retainedAs, keys.tenantId(), keys.correlationKey(), keys.orderKey());
+        }
+        String dedupKey = MessageKeys.dedupKey(reading, policy.deduplication().key(), message.attributes());
+        return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading));
+    }
+
+    /** Attributes that the event definition asks for. Others, such as a trace context, differ each time; so does metadata. */
+    private static String headers(RegisteredChannel channel, Reading reading) {
+        return !(reading instanceof Reading.Events read)
+                ? ""
+                : read.events().stream()
+                        .flatMap(event -> event.getPayloadInstances().stream())
+                        .filter(field -> field.getEventPayloadDefinition().isHeader()
+                                && !channel.config().isMetadata(field.getDefinitionName()))
+                        .map(field -> field.getDefinitionName() + "=" + field.getValue())
+                        .sorted()
+                        .collect(Collectors.joining("\n"));
+    }
+}

@@ -1,0 +1,115 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.inbox.InboxMapper;
+import io.github.flowablepubsub.inbox.InboxMapper.Position;
+import io.github.flowablepubsub.inbox.InboxRow;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which message of a lane is next: of those that have a receiver now, the oldest. For one transaction, which holds the lane's lock.
+ *
+ * <p>A message is held back behind an older one that waits for the same event; with {@code order: strict} behind any older one that
+ * waits; with {@code laterMessages: wait} behind an older one that is parked.
+ *
+ * <p>Wake-ups and repairs open rows without the lock, but only its holder makes a row wait or parks it. So reading waiting and parked
+ * rows before open ones misses none.
+ */
+final class LaneOrder {
+    private final InboxMapper inbox;
+    private final Lane lane;
+    private final ChannelPolicy policy;
+
+    /** Rows that hold back every younger one, whatever its event. */
+    private final List<Position> barriers = new ArrayList<>();
+
+    LaneOrder(InboxSession session, Lane lane, ChannelPolicy policy) {
+        this.inbox = session.inbox();
+        this.lane = lane;
+        this.policy = policy;
+    }
+
+    static boolean holdsBackAcrossEvents(ChannelPolicy policy) {
+        return isStrict(policy) || waitsForParked(policy);
+    }
+
+    private static boolean isStrict(ChannelPolicy policy) {
+        return policy.order().equals("strict");
+    }
+
+    private static boolean waitsForParked(ChannelPolicy policy) {
+        return policy.parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
+    }
+
+    /** The oldest open row, after opening those that nothing holds back any more. */
+    @Nullable
+    InboxRow candidate() {
+        if (holdsBackAcrossEvents(policy)) {
+            List<Position> waiting = oldestWaitingOfEachEvent();
+            findBarriers(waiting);
+            for (Position row : waiting) {
+                if (row.heldBack() && !isBehindBarrier(row.publishedAt(), row.id())) {
+                    inbox.open(row.id());
+                }
+            }
+        }
+        return inbox.oldestOpen(lane);
+    }
+
+    private void findBarriers(List<Position> waiting) {
+        if (isStrict(policy)) {
+            waiting.stream().filter(row -> !row.heldBack()).forEach(barriers::add);
+        }
+        if (waitsForParked(policy)) {
+            Optional.ofNullable(inbox.oldest(lane, MessageState.PARKED)).ifPresent(barriers::add);
+        }
+    }
+
+    private boolean isBehindBarrier(OffsetDateTime publishedAt, long id) {
+        return barriers.stream().anyMatch(barrier -> barrier.isBefore(publishedAt, id));
+    }
+
+    /** A row without an event is never held back: it is given its event first, or cannot be delivered at all. */
+    boolean isHeldBack(InboxRow candidate) {
+        return candidate.blocked()
+                || (candidate.eventKey() != null && isBehindBarrier(candidate.publishedAt(), candidate.id()));
+    }
+
+    /**
+     * Whether no older message has a receiver. One that has is opened here, whether or not its wake-up has run. Ask after the
+     * candidate's receivers were found: the transaction that created them may have created others too.
+     */
+    boolean isNext(InboxRow candidate, Predicate<Position> hasReceiver) {
+        if (candidate.othersWaiting() == InboxRow.OthersWaiting.NONE) {
+            return true;
+        }
+        for (Position row : oldestWaitingOfEachEvent()) {
+            if (row.isBefore(candidate.publishedAt(), candidate.id()) && hasReceiver.test(row)) {
+                inbox.open(row.id());
+                return false;
+            }
+        }
+        Position oldest = inbox.oldest(lane, MessageState.OPEN);
+        return oldest != null && oldest.id().equals(candidate.id());
+    }
+
+    /** One index look-up for each event, however many rows are held back. */
+    private List<Position> oldestWaitingOfEachEvent() {
+        List<Position> rows = new ArrayList<>();
+        for (Position row = inbox.nextWaiting(lane, "");
+                row != null;
+                row = inbox.nextWaiting(lane, Objects.requireNonNull(row.eventKey()))) {
+            rows.add(row);
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,84 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.MessageKeys;
+import io.github.flowablepubsub.channel.MessageReader;
+import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.InboxRow;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.inbox.RowChange;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a row the keys that its message has with today's channel and event files: one that was stored without keys, or that an
+ * operator retries. So it is ordered and deduplicated like any other. Runs under the lock of the row's present lane.
+ */
+record Rekeying(MessageReader reader, MessageStore store) {
+
+    sealed interface Result {}
+
+    /** The delivery goes on. */
+    record Unchanged() implements Result {}
+
+    /** The row has new keys, and takes its turn in this lane. */
+    record Moved(Lane lane) implements Result {}
+
+    /** It is not to be delivered: filtered, a duplicate or a conflict. */
+    record Rejected(RowChange change) implements Result {}
+
+    static boolean isDue(InboxRow row) {
+        boolean retriedOrKeyless = row.hasError() && (row.attempts() == 0 || row.correlationKey() == null);
+        return !row.cleared() && (row.eventKey() == null || retriedOrKeyless);
+    }
+
+    /** @param write false if the database has refused the keys: then only the filter is asked */
+    Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
+        reader.refresh();
+        KeyReader keys = new KeyReader(reader, row.eventKey());
+        String orderingKey = Strings.nullToEmpty(row.orderingKey());
+        KeyReader.Result read = keys.read(channel, message, orderingKey);
+        if (read.reading() instanceof Reading.Filtered) {
+            return rejected(MessageState.DISCARDED, Reason.FILTERED, null);
+        }
+        // Keys that differ each time they are read would move the row for ever.
+        if (!write
+                || !improves(row, read)
+                || !read.keys().equals(keys.read(channel, message, orderingKey).keys())) {
+            return new Unchanged();
+        }
+        MessageStore.Deduplicated result = store.rekey(
+                session, row, read.row(channel.id(), message, row.content(), null, null), KeyReader.keyPolicy(channel));
+        if (result.fresh().isEmpty()) {
+            return rejected(
+                    MessageState.DISCARDED,
+                    null,
+                    "Duplicate of message " + result.duplicateIds().get(0));
+        }
+        NewMessage keyed = result.fresh().get(0);
+        Reason conflict = keyed.reason();
+        return conflict == null ? new Moved(keyed.lane()) : rejected(MessageState.PARKED, conflict, keyed.error());
+    }
+
+    private static boolean improves(InboxRow row, KeyReader.Result read) {
+        MessageKeys keys = read.keys();
+        if (!(read.reading() instanceof Reading.Events)) {
+            return row.eventKey() == null && keys.eventKey() != null;
+        }
+        return !Objects.equals(row.eventKey(), keys.eventKey())
+                || !Objects.equals(row.correlationKey(), keys.correlationKey())
+                || !row.orderKey().equals(keys.orderKey())
+                || (row.dedupKey() == null && read.dedupKey() != null);
+    }
+
+    private static Rejected rejected(MessageState state, @Nullable Reason reason, @Nullable String error) {
+        return new Rejected(new RowChange(state, reason, null, null, null, error));
+    }
+}

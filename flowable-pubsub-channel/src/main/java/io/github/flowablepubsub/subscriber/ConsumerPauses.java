@@ -1,0 +1,48 @@
+package io.github.flowablepubsub.subscriber;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.MessageStore;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Which channels this node does not pull for now, and why. Their messages stay in Pub/Sub. Thread safe. */
+public final class ConsumerPauses {
+    /** Between two calls of {@link #refresh()}. */
+    public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private final ChannelRegistry channels;
+    private final MessageStore store;
+    private final Set<ChannelId> atBacklog = ConcurrentHashMap.newKeySet();
+
+    public ConsumerPauses(ChannelRegistry channels, MessageStore store) {
+        this.channels = channels;
+        this.store = store;
+    }
+
+    /** Null if the channel is to be consumed. Never blocks. */
+    @Nullable
+    String reason(ChannelId channel) {
+        return atBacklog.contains(channel)
+                ? "it has more unfinished messages than consumer.pauseAtBacklog, and resumes below half of that"
+                : null;
+    }
+
+    /** Asks the database only for channels that have a limit. */
+    public void refresh() {
+        channels.consuming().forEach(this::refresh);
+    }
+
+    void refresh(RegisteredChannel channel) {
+        long limit = channel.config().consumer().pauseAtBacklog();
+        long backlog = limit == 0 ? 0 : store.backlog(channel.id(), (int) Math.min(limit, Integer.MAX_VALUE - 1) + 1);
+        if (backlog > limit) {
+            atBacklog.add(channel.id());
+        } else if (limit == 0 || 2 * backlog < limit) {
+            atBacklog.remove(channel.id());
+        }
+    }
+}
