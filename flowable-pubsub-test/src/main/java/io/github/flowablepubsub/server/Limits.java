@@ -5,7 +5,9 @@ import com.google.protobuf.util.Durations;
 import com.google.pubsub.v1.PubsubMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** The documented limits of the service, and the checks against them. */
 final class Limits {
@@ -32,6 +34,9 @@ final class Limits {
     private static final int MAX_ATTRIBUTE_KEY_BYTES = 256;
     private static final int MAX_ATTRIBUTE_VALUE_BYTES = 1024;
     private static final int MAX_ORDERING_KEY_BYTES = 1024;
+
+    private static final Set<String> TRACE_CONTEXT =
+            Set.of("googclient_traceparent", "googclient_tracestate", "googclient_OpenTelemetrySpanContext");
 
     private Limits() {}
 
@@ -81,9 +86,20 @@ final class Limits {
         requireRange("number of attributes", attributes.size(), 0, MAX_ATTRIBUTES);
         requireRange("ordering key size", bytes(message.getOrderingKey()), 0, MAX_ORDERING_KEY_BYTES);
         attributes.forEach((key, value) -> {
+            // Tests set googclient_ attributes in the service's place, such as those of a topic with a schema.
+            if (!key.startsWith("googclient_")) {
+                requireNotReserved(key);
+            }
             requireRange("attribute key size", bytes(key), 1, MAX_ATTRIBUTE_KEY_BYTES);
             requireRange("attribute value size", bytes(value), 0, MAX_ATTRIBUTE_VALUE_BYTES);
         });
+    }
+
+    /** Clients may not publish attributes that start with goog, except for the trace context of Google's libraries. */
+    static void requireNotReserved(String key) {
+        if (key.toLowerCase(Locale.ROOT).startsWith("goog") && !TRACE_CONTEXT.contains(key)) {
+            throw Errors.invalid("Invalid attribute key " + key + ": it must not start with goog");
+        }
     }
 
     private static int bytes(String text) {

@@ -68,8 +68,12 @@ final class PublisherService extends PublisherGrpc.PublisherImplBase {
 
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> responses) {
-        Calls.answer(responses, () -> PublishResponse.newBuilder()
-                .addAllMessageIds(registry.publish(request.getTopic(), request.getMessagesList()))
-                .build());
+        Calls.answer(responses, () -> {
+            request.getMessagesList()
+                    .forEach(message -> message.getAttributesMap().keySet().forEach(Limits::requireNotReserved));
+            return PublishResponse.newBuilder()
+                    .addAllMessageIds(registry.publish(request.getTopic(), request.getMessagesList()))
+                    .build();
+        });
     }
 }

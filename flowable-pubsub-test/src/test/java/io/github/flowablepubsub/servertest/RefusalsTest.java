@@ -8,6 +8,7 @@ import com.google.api.gax.rpc.UnimplementedException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.FieldMask;
 import com.google.pubsub.v1.ListTopicsRequest;
+import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.SeekRequest;
 import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.UpdateSubscriptionRequest;
@@ -135,5 +136,27 @@ class RefusalsTest {
         assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, e -> assertThat(
                         e.getStatus().getCode())
                 .isEqualTo(code));
+    }
+
+    @Test
+    void reservedAttributesAreRefused() {
+        String topic = server.createTopic("topic");
+        for (String key : List.of("google", "GOOG-id", "googclient_deliveryattempt")) {
+            assertThatThrownBy(() -> publishWithAttribute(topic, key))
+                    .isInstanceOf(InvalidArgumentException.class)
+                    .hasMessageContaining(key);
+        }
+        assertCode(Status.Code.INVALID_ARGUMENT, () -> server.publish(topic, "a", Map.of("google", "1")));
+        assertThat(server.published(topic)).isEmpty();
+
+        publishWithAttribute(topic, "googclient_traceparent");
+        server.publish(topic, "a", Map.of("googclient_schemaencoding", "JSON"));
+        assertThat(server.published(topic)).hasSize(2);
+    }
+
+    private void publishWithAttribute(String topic, String key) {
+        clients.topics.publish(
+                topic,
+                List.of(PubsubMessage.newBuilder().putAttributes(key, "1").build()));
     }
 }
