@@ -39,7 +39,7 @@ public record ChannelConfig(
         @Property("How the tenant is found.") @Nullable TenantDetection channelEventTenantIdDetection,
         @Property(
                         value = "Format of the body.",
-                        words = {"json", "xml", "expression"})
+                        words = {"json", "xml", "expression", "raw", "avro", "protobuf"})
                 String deserializerType,
         @Property("Bean that parses the body.") @Nullable String deserializerDelegateExpression,
         @Property("Bean that drops messages.") @Nullable String eventFilterDelegateExpression,
@@ -64,7 +64,9 @@ public record ChannelConfig(
         @Property("Payload field that takes the project of that subscription.") @Nullable
                 String deadLetterSourceSubscriptionProjectOutputName,
         @Property("Payload field that takes a dead-lettered message's original publish time.") @Nullable
-                String deadLetterSourceTopicPublishTimeOutputName) {
+                String deadLetterSourceTopicPublishTimeOutputName,
+        @Property("Where the fields of events are in a message.") @Nullable MappingSettings mapping,
+        @Property("Schema for deserializerType avro and protobuf.") @Nullable SchemaSettings schema) {
 
     /** One subscription, or several: they are in {@code subscriptions} either way. */
     public ChannelConfig {
@@ -133,6 +135,8 @@ public record ChannelConfig(
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 
@@ -189,7 +193,8 @@ public record ChannelConfig(
                             value = "Concurrent deliveries of this channel on each node; 0: no limit.",
                             min = "0",
                             max = "256")
-                    int maxConcurrentDeliveries) {
+                    int maxConcurrentDeliveries,
+            @Property("Limits for reading a body.") BodyLimits limits) {
 
         /** Never pauses, and does not limit concurrent deliveries. */
         public ConsumerSettings(
@@ -197,7 +202,14 @@ public record ChannelConfig(
                 long maxOutstandingMessages,
                 ByteSize maxOutstandingBytes,
                 Duration maxAckExtension) {
-            this(parallelPullCount, maxOutstandingMessages, maxOutstandingBytes, maxAckExtension, 0, 0);
+            this(
+                    parallelPullCount,
+                    maxOutstandingMessages,
+                    maxOutstandingBytes,
+                    maxAckExtension,
+                    0,
+                    0,
+                    BodyLimits.defaults());
         }
     }
 

@@ -10,15 +10,20 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
+import io.github.flowablepubsub.reading.Decoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads {@code .channel} files of type {@code pubsub}, and refuses one with everything that is wrong with it. The nearest value
@@ -89,7 +94,12 @@ public final class ChannelConfigReader {
         }
         ChannelConfig config = MAPPER.convertValue(all, ChannelConfig.class);
         checkTogether(check, config, file);
+        Decoder schemaDecoder = new FormatCheck(check, config).run();
         refuse(check, file);
+        model.decoder = schemaDecoder;
+        if (FormatCheck.ADDED_FORMATS.contains(config.deserializerType())) {
+            all.put("deserializerType", "json");
+        }
         all.remove("extension"); // Flowable's property has the type of its own Jackson
         if (all.path("channelEventKeyDetection").isEmpty()) {
             // Flowable builds no pipeline without one. This finds no key.
@@ -102,7 +112,12 @@ public final class ChannelConfigReader {
     /** The same for a channel that publishes. */
     public OutboundChannelConfig read(PubSubOutboundChannelModel model) {
         PropertyCheck check = new PropertyCheck(placeholders, path -> path);
-        ObjectNode file = check.file(model.file(), OutboundChannelConfig.class);
+        Map<String, @Nullable Object> written = new LinkedHashMap<>(model.file());
+        if (written.get("orderingKey") instanceof String text) { // as Kafka's recordKey
+            written.put("orderingKey", text.isEmpty() ? null : Map.of("fixedValue", text));
+        }
+        ObjectNode file = check.file(written, OutboundChannelConfig.class);
+        checkAttributes(check, file);
         check.require(
                 !"expression".equals(file.path("serializerType").asText()) || file.has("serializerDelegateExpression"),
                 "serializerDelegateExpression",
@@ -117,6 +132,30 @@ public final class ChannelConfigReader {
         all.remove("extension");
         update(model, all);
         return config;
+    }
+
+    private static void checkAttributes(PropertyCheck check, ObjectNode file) {
+        file.path("attributes")
+                .properties()
+                .forEach(attribute -> checkAttribute(
+                        check,
+                        "attributes." + attribute.getKey(),
+                        attribute.getKey(),
+                        attribute.getValue().asText()));
+        if (file.has("eventKeyAttribute")) {
+            checkAttribute(
+                    check, "eventKeyAttribute", file.get("eventKeyAttribute").asText(), "");
+        }
+        try {
+            new URI(file.at("/cloudEvents/source").asText());
+        } catch (URISyntaxException e) {
+            check.require(false, "cloudEvents.source", "must be a URI reference such as //example.com/orders");
+        }
+    }
+
+    private static void checkAttribute(PropertyCheck check, String path, String name, String value) {
+        String problem = AttributeRules.problem(name, value);
+        check.require(problem == null, path, String.valueOf(problem));
     }
 
     private static void refuse(PropertyCheck check, ObjectNode file) {

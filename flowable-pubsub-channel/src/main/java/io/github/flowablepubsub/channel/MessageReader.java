@@ -1,69 +1,57 @@
 package io.github.flowablepubsub.channel;
 
-import com.google.common.base.Strings;
-import com.google.common.base.Utf8;
+import com.google.common.collect.ForwardingMap;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.inbox.Keys;
-import java.io.ByteArrayInputStream;
+import io.github.flowablepubsub.reading.Body;
+import io.github.flowablepubsub.reading.Decoder;
+import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.FlowableJson;
+import io.github.flowablepubsub.reading.Limits;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.PayloadReader;
+import io.github.flowablepubsub.reading.UnreadableException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.xml.XMLConstants;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
+import java.util.function.Predicate;
 import org.flowable.common.engine.api.FlowableException;
-import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.eventregistry.api.EventRegistryEvent;
 import org.flowable.eventregistry.api.FlowableEventInfo;
-import org.flowable.eventregistry.api.InboundEvent;
 import org.flowable.eventregistry.api.InboundEventFilter;
-import org.flowable.eventregistry.api.InboundEventTenantDetector;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
-import org.flowable.eventregistry.impl.FlowableEventInfoImpl;
+import org.flowable.eventregistry.impl.payload.HeadersPayloadExtractor;
 import org.flowable.eventregistry.impl.pipeline.DefaultInboundEventProcessingPipeline;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
-import org.w3c.dom.Document;
-import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
 
 /** Makes events of messages, in the steps of Flowable's inbound pipeline and with the parts that the channel's file names. */
 public record MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
 
-    private static final int MAX_ERROR = 1000;
-
-    /** More than this the DOM's own methods, which call themselves, may not survive. */
-    private static final String MAX_XML_DEPTH = "500";
-
     /** The client library has it among the attributes; publishers can't set such a name. */
     private static final String DELIVERY_ATTEMPT = "googclient_deliveryattempt";
 
-    /**
-     * A message as Flowable's pipeline sees it. Attributes are headers; the body is text where it is valid UTF-8, else bytes.
-     * The components are named as {@link InboundEvent}'s methods.
-     */
-    private record Event(Object getRawEvent, Object getBody, Map<String, Object> getHeaders) implements InboundEvent {
+    /** The attributes of a message whose body a claim check has fetched, as opposed to one that refers to its body. */
+    private static final class Fetched extends ForwardingMap<String, String> {
+        private final Map<String, String> attributes;
 
-        /** Never the payload: Flowable logs events. */
+        Fetched(Map<String, String> attributes) {
+            this.attributes = attributes;
+        }
+
         @Override
-        public String toString() {
-            return "Pub/Sub message with attributes " + getHeaders.keySet();
+        protected Map<String, String> delegate() {
+            return attributes;
         }
     }
 
@@ -75,7 +63,8 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
     /**
      * Reads a message. A bad message is a normal result, not an exception.
      *
-     * @throws RuntimeException when the database failed: nothing is known about the message then
+     * @throws RuntimeException when the database failed: nothing is known about the message then. The same holds for
+     *     {@link OutOfMemoryError} and {@link LinkageError}, which are thrown even if a bean has wrapped them.
      */
     public Reading read(RegisteredChannel channel, Incoming message) {
         return read(channel, message, eventKey -> {});
@@ -95,124 +84,147 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         return readSafely(channel, message, null);
     }
 
+    @SuppressWarnings("unchecked") // the pipeline's beans get the tree of the channel's format
     private Reading readSafely(RegisteredChannel channel, Incoming message, @Nullable Consumer<String> retained) {
         try {
-            byte[] body = message.body();
-            Event event = new Event(
-                    body,
-                    Utf8.isWellFormed(body) ? new String(body, StandardCharsets.UTF_8) : body,
-                    Collections.unmodifiableMap(message.attributes()));
             if (channel.config().pipelineDelegateExpression() == null
                     && channel.pipeline() instanceof DefaultInboundEventProcessingPipeline<?> pipeline) {
-                return read(pipeline, channel, event, message, retained);
+                return readInSteps(
+                        (DefaultInboundEventProcessingPipeline<Object>) pipeline, channel, message, retained);
             }
-            return events(channel.pipeline().run(channel.model(), event), channel, message);
+            return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), channel, message, null);
         } catch (RuntimeException | StackOverflowError e) {
-            if (DatabaseFailures.isDatabasesFault(e)) {
+            // A truncated body ends in the same exceptions as a broken connection.
+            if (!(e instanceof UnreadableException) && DatabaseFailures.isDatabasesFault(e)) {
                 throw e;
             }
-            // Parsers quote the message's content only where Flowable configures it.
-            String causes = Stream.iterate(e, Objects::nonNull, Throwable::getCause)
-                    .limit(5)
-                    .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
-                    .collect(Collectors.joining(", caused by "));
-            return new Reading.Unreadable(Keys.text(causes, MAX_ERROR));
+            return ReadFailures.unreadable(e);
         }
     }
 
     /** Not by the pipeline's {@code run}: it would ask the database each time, and read wrong values as 0. */
-    private <T> Reading read(
-            DefaultInboundEventProcessingPipeline<T> pipeline,
+    private Reading readInSteps(
+            DefaultInboundEventProcessingPipeline<Object> pipeline,
             RegisteredChannel channel,
-            Event event,
             Incoming message,
             @Nullable Consumer<String> retained) {
         ChannelConfig config = channel.config();
-        FlowableEventInfo<T> info =
-                new FlowableEventInfoImpl<>(event, parse(pipeline, config, event.getBody()), channel.model());
-        String key = eventKey(pipeline, config.eventKeyAttribute(), info);
+        LazyEvent event = new LazyEvent(message);
+        Body body = config.deserializerDelegateExpression() == null
+                ? open(pipeline, channel, message)
+                : Body.deserialized(pipeline.deserialize(event.getBody()));
+        FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
+        Detection detection = new Detection(config, pipeline, info, body);
+        String key = detection.eventKey();
         if (retained != null && config.eventFilterDelegateExpression() != null) {
+            body.validate();
             @SuppressWarnings("unchecked")
-            InboundEventFilter<T> filter =
+            InboundEventFilter<Object> filter =
                     beans.find(config.key(), config.eventFilterDelegateExpression(), InboundEventFilter.class);
             if (!filter.retain(key, info)) {
                 return new Reading.Filtered();
             }
             retained.accept(key);
         }
-        InboundEventTenantDetector<T> tenants = pipeline.getInboundEventTenantDetector();
-        String tenantId = tenants == null ? "" : tenants.detectTenantId(info);
-        if (Strings.isNullOrEmpty(tenantId) && config.findsTenantInBody()) {
-            throw new FlowableIllegalArgumentException(
-                    "No tenant was found; without one, all tenants would get the message");
-        }
+        String tenantId = detection.tenantId();
         EventDefinitions.Known definition = definitions.find(key, tenantId);
         if (definition == null) {
+            body.validate();
             return new Reading.UnknownEvent(key);
         }
-        boolean ownExtractor = config.payloadExtractorDelegateExpression() != null;
-        EventInstance instance = new EventInstanceImpl(
-                definition.model().getKey(),
-                PayloadReader.read(pipeline, info, definition, tenantId, ownExtractor),
-                tenantId);
-        return events(pipeline.transform(instance), channel, message);
+        PayloadReader fields = readFields(detection, message, definition, tenantId);
+        String hint = diagnose(fields, config, message);
+        if (hint != null) {
+            channel.model().warnings.missingFields(channel, definition, message.messageId(), hint);
+        }
+        EventInstance instance = new EventInstanceImpl(definition.model().getKey(), fields.payload(), tenantId);
+        Reading reading = events(pipeline.transform(instance), channel, message, hint);
+        if (reading instanceof Reading.Events read) {
+            channel.model()
+                    .warnings
+                    .checkOptions(channel, definition, read.events().get(0));
+        }
+        return reading;
     }
 
-    @SuppressWarnings("unchecked") // a pipeline for XML has documents
-    private static <T> T parse(DefaultInboundEventProcessingPipeline<T> pipeline, ChannelConfig channel, Object body) {
-        if (channel.deserializerDelegateExpression() != null) {
-            return pipeline.deserialize(body);
-        } else if (channel.deserializerType().equals("xml")) {
-            return (T)
-                    xml(body instanceof byte[] bytes ? bytes : body.toString().getBytes(StandardCharsets.UTF_8));
-        } else if (body instanceof String text) {
-            return pipeline.deserialize(text.isEmpty() ? "{}" : text); // attributes without a body are legal
+    private static Body open(
+            DefaultInboundEventProcessingPipeline<Object> pipeline, RegisteredChannel channel, Incoming message) {
+        Decoder decoder = channel.model().decoder;
+        if (decoder == null) {
+            decoder = switch (channel.config().deserializerType()) {
+                case "xml" -> Decoder.xml();
+                case "raw" -> Decoder.raw();
+                default -> Decoder.json(pipeline::deserialize);
+            };
+            channel.model().decoder = decoder;
         }
-        throw new FlowableIllegalArgumentException("The body is not valid UTF-8 text, which JSON must be");
+        Limits limits = channel.config().consumer().limits().forReading();
+        // A claim check exists for bodies above Pub/Sub's size, and its bean decides how much it fetches.
+        return decoder.open(
+                message.body(),
+                message.attributes(),
+                message.attributes() instanceof Fetched ? limits.withAnyTokens() : limits);
     }
 
-    /**
-     * Parses XML that strangers have written with the JDK's own parser. Flowable 7.2 reads the files and calls the hosts that a message
-     * names; without document types XML can name none, nor grow.
-     */
-    private static Document xml(byte[] body) {
-        try {
-            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
-            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
-            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-            factory.setAttribute("http://www.oracle.com/xml/jaxp/properties/maxElementDepth", MAX_XML_DEPTH);
-            DocumentBuilder parser = factory.newDocumentBuilder();
-            parser.setErrorHandler(new DefaultHandler()); // the default one prints
-            return parser.parse(new ByteArrayInputStream(body));
-        } catch (IOException | SAXException | ParserConfigurationException e) {
-            throw new FlowableIllegalArgumentException("The body can't be read as XML", e);
+    /** Attributes first, then the body, then the application's extractors for what is left. */
+    private PayloadReader readFields(
+            Detection source, Incoming message, EventDefinitions.Known definition, @Nullable String tenantId) {
+        ChannelConfig config = source.config();
+        EventModel event = definition.model();
+        Mapping mapping =
+                config.mapping() == null ? Mapping.NONE : config.mapping().of(event.getKey());
+        boolean channelExtractor = config.payloadExtractorDelegateExpression() != null;
+        boolean extractors = channelExtractor
+                || (hasEngineExtractor() && !config.deserializerType().equals("raw"));
+        Predicate<EventPayload> readHere =
+                field -> !extractors || mapping.moves(field) || FieldTypes.isStandard(field.getType());
+        PayloadReader fields = new PayloadReader(event, mapping, source.body(), message.attributes());
+        fields.readAttributes(readHere);
+        fields.readBody(
+                channelExtractor ? mapping::moves : readHere,
+                FlowableJson.transformer(beans.registry(), definition.parentDeploymentId(), tenantId));
+        if (extractors) {
+            EventModel rest = new EventModel();
+            rest.setKey(event.getKey());
+            fields.missing(field -> channelExtractor || !mapping.moves(field)).forEach(rest::addPayload);
+            if (!rest.getPayload().isEmpty()) {
+                FlowableJson.extract(
+                                source.pipeline(), rest, source.message(), definition.parentDeploymentId(), tenantId)
+                        .forEach(fields::add);
+            }
         }
+        return fields;
     }
 
-    /** Finds the event key in the attribute that the channel names, else as Flowable does. */
-    private static <T> String eventKey(
-            DefaultInboundEventProcessingPipeline<T> pipeline,
-            @Nullable String attribute,
-            FlowableEventInfo<T> message) {
-        Object named = attribute == null ? null : message.getHeaders().get(attribute);
-        String key = named != null ? named.toString() : pipeline.detectEventDefinitionKey(message);
-        if (key == null || key.isBlank() || key.equals("null")) { // what Flowable 7.2 makes of JSON null
-            throw new FlowableIllegalArgumentException("No event key was found in the message");
-        }
-        // PostgreSQL refuses to look for a NUL character, and with it the whole transaction.
-        if (!Keys.column(key).equals(key)) {
-            throw new FlowableIllegalArgumentException("The event key of the message has " + key.length()
-                    + " characters, or ones that no event definition's key can have");
-        }
-        return key;
+    private boolean hasEngineExtractor() {
+        Map<String, ?> byType = beans.registry().getInboundEventPayloadExtractorsByChannelType();
+        return beans.registry().getDefaultInboundEventPayloadExtractor().getClass() != HeadersPayloadExtractor.class
+                || (byType != null && byType.containsKey(PubSubInboundChannelModel.TYPE));
     }
 
-    private Reading events(Collection<EventRegistryEvent> events, RegisteredChannel channel, Incoming message) {
-        return events.isEmpty()
-                ? new Reading.Filtered()
-                : new Reading.Events(events.stream()
+    private static @Nullable String diagnose(PayloadReader fields, ChannelConfig config, Incoming message) {
+        // A transformer with the full payload may fill the fields, for example by splitting an array.
+        boolean transformed = config.eventTransformerDelegateExpression() != null
+                && fields.payload().stream()
+                        .anyMatch(field -> field.getEventPayloadDefinition().isFullPayload());
+        if (transformed || config.payloadExtractorDelegateExpression() != null) {
+            return null;
+        }
+        boolean reference = config.claimCheckDelegateExpression() != null && !(message.attributes() instanceof Fetched);
+        return fields.diagnose(
+                field -> !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter()));
+    }
+
+    private Reading events(
+            Collection<EventRegistryEvent> events, RegisteredChannel channel, Incoming message, @Nullable String hint) {
+        if (events.isEmpty()) {
+            return new Reading.Filtered();
+        }
+        return new Reading.Events(
+                events.stream()
                         .map(event -> withMetadata((EventInstance) event.getEventObject(), channel.config(), message))
-                        .toList());
+                        .toList(),
+                hint);
     }
 
     /**
@@ -256,10 +268,10 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
     }
 
     /** In the type of its field; a publish time is text in ISO 8601, or a long of milliseconds since 1970. */
-    private static @Nullable Object metadata(String type, Object value) {
-        return value instanceof Instant time && type.equals("long")
+    private static @Nullable Object metadata(@Nullable String type, Object value) {
+        return value instanceof Instant time && "long".equals(type)
                 ? time.toEpochMilli()
-                : PayloadReader.exact(type, value.toString());
+                : FieldTypes.exact(Objects.requireNonNullElse(type, "string"), value.toString());
     }
 
     /**
@@ -276,7 +288,11 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             byte[] body = beans.find(channel.id().key(), expression, ClaimCheck.class)
                     .fetch(message.body(), message.attributes());
             return new Incoming(
-                    body, message.attributes(), message.messageId(), message.orderingKey(), message.publishedAt());
+                    body,
+                    new Fetched(message.attributes()),
+                    message.messageId(),
+                    message.orderingKey(),
+                    message.publishedAt());
         } catch (IOException | RuntimeException e) {
             throw new FlowableException(
                     "The body that message " + message.messageId() + " of channel " + channel.id()

@@ -5,6 +5,7 @@ import static io.github.flowablepubsub.channel.Property.Text.TOPIC;
 
 import io.github.flowablepubsub.channel.ChannelConfig.ConnectionSettings;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What an outbound {@code .channel} file of type {@code pubsub} says, with placeholders resolved and defaults filled in. */
@@ -31,7 +32,58 @@ public record OutboundChannelConfig(
                 String serializerType,
         @Property("Bean that writes the body.") @Nullable String serializerDelegateExpression,
         @Property("Bean that does all of Flowable's outbound pipeline.") @Nullable String pipelineDelegateExpression,
-        @Property("How messages are published.") PublisherSettings publisher) {
+        @Property("How messages are published.") PublisherSettings publisher,
+        @Property("Fixed attributes of every message; a header field of the same name takes precedence.")
+                Map<String, String> attributes,
+        @Property("Sends CloudEvents in binary content mode.") @Nullable CloudEvents cloudEvents) {
+
+    /** Takes a copy; null is none. */
+    public OutboundChannelConfig {
+        attributes = attributes == null ? Map.of() : Map.copyOf(attributes);
+    }
+
+    /** Without fixed attributes and CloudEvents. */
+    public OutboundChannelConfig(
+            String key,
+            String channelType,
+            String type,
+            @Nullable String name,
+            @Nullable String description,
+            @Nullable String category,
+            @Nullable Object extension,
+            String topic,
+            @Nullable ConnectionSettings connection,
+            @Nullable OrderingKey orderingKey,
+            @Nullable String eventKeyAttribute,
+            String serializerType,
+            @Nullable String serializerDelegateExpression,
+            @Nullable String pipelineDelegateExpression,
+            PublisherSettings publisher) {
+        this(
+                key,
+                channelType,
+                type,
+                name,
+                description,
+                category,
+                extension,
+                topic,
+                connection,
+                orderingKey,
+                eventKeyAttribute,
+                serializerType,
+                serializerDelegateExpression,
+                pipelineDelegateExpression,
+                publisher,
+                Map.of(),
+                null);
+    }
+
+    /** The context attributes of the CloudEvents that a channel sends. */
+    public record CloudEvents(
+            @Property(value = "ce-source, a URI reference.", required = true) String source,
+            @Property("ce-type; the event key if not set.") @Nullable String type,
+            @Property("Payload field whose value is ce-subject.") @Nullable String subjectField) {}
 
     /** Given as Flowable's Kafka channel gives its {@code recordKey}. */
     public record OrderingKey(

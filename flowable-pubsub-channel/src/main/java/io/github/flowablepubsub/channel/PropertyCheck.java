@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.github.flowablepubsub.channel.Property.Text;
 import io.github.flowablepubsub.inbox.Keys;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class PropertyCheck {
             String path = prefix + property.getName();
             if (isSection(property.getType())) {
                 all.putAll(properties(path + ".", property.getType()));
-            } else if (property.getType() != Map.class) {
+            } else if (property.getType() != Map.class || mapValues(property) == String.class) {
                 all.put(path, property);
             }
         }
@@ -98,7 +99,14 @@ final class PropertyCheck {
                     .findFirst()
                     .map(path -> JsonPointer.compile("/" + path.replace('.', '/')))
                     .orElse(JsonPointer.empty().appendProperty(name));
-            json.withObject(place.head()).set(place.last().getMatchingProperty(), MAPPER.valueToTree(value));
+            RecordComponent property =
+                    PROPERTIES.get(place.toString().substring(1).replace('/', '.'));
+            // As in Spring, a duration without a unit is in milliseconds.
+            boolean millis = property != null
+                    && property.getType() == Duration.class
+                    && String.valueOf(value).matches("[0-9]+");
+            json.withObject(place.head())
+                    .set(place.last().getMatchingProperty(), MAPPER.valueToTree(millis ? value + "ms" : value));
         });
         return section("", json, ChannelConfig.class, OF_APPLICATION);
     }
@@ -158,22 +166,60 @@ final class PropertyCheck {
         if (isSection(type)) {
             return section(path, value, type, Set.of());
         } else if (type == Map.class) {
-            return events(path, value);
+            Class<?> values = mapValues(property);
+            return values == String.class ? texts(path, value, property) : events(path, value, values);
         }
         return type == List.class ? list(path, value, property) : value(path, value, property);
     }
 
-    private ObjectNode events(String path, JsonNode json) {
+    /** The type of the values of a map. */
+    static Class<?> mapValues(RecordComponent property) {
+        return (Class<?>) ((ParameterizedType) property.getGenericType()).getActualTypeArguments()[1];
+    }
+
+    /** What may be set for one event in a section that has {@code events}. */
+    static Set<String> ofAnEvent(Class<?> section) {
+        return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields");
+    }
+
+    private ObjectNode texts(String path, JsonNode json, RecordComponent property) {
         ObjectNode good = MAPPER.createObjectNode();
         if (!json.isObject()) {
-            add(path, json, "must be a JSON object with a policy for each of some event keys");
+            add(path, json, "must be a JSON object of names and texts");
+        }
+        json.properties().forEach(entry -> {
+            String name = entry.getKey();
+            if (name.isBlank() || name.contains("${")) {
+                add(path + "." + name, entry.getValue(), "needs a name; placeholders are for values only");
+            } else if (!entry.getValue().isNull()) {
+                require(
+                        !entry.getValue().isFloatingPointNumber(),
+                        path + "." + name,
+                        "must be in quotes, so that its digits are kept");
+                JsonNode right = value(path + "." + name, entry.getValue(), property);
+                if (right != null) {
+                    good.set(name, right);
+                }
+            }
+        });
+        return good;
+    }
+
+    private ObjectNode events(String path, JsonNode json, Class<?> type) {
+        ObjectNode good = MAPPER.createObjectNode();
+        if (!json.isObject()) {
+            add(
+                    path,
+                    json,
+                    "must be a JSON object with a " + path.substring(0, path.indexOf('.'))
+                            + " for each of some event keys");
         }
         json.properties().forEach(event -> {
             String key = event.getKey();
             if (key.isBlank() || key.contains("${")) {
                 add(path + "." + key, event.getValue(), "is not the key of an event; placeholders are for values only");
             } else if (!event.getValue().isNull()) {
-                good.set(key, section(path + "." + key, event.getValue(), ChannelPolicy.class, OF_AN_EVENT));
+                good.set(key, section(path + "." + key, event.getValue(), type, ofAnEvent(type)));
                 require(
                         !event.getValue().path("parking").hasNonNull("laterMessages"),
                         path + "." + key + ".parking.laterMessages",
@@ -263,10 +309,10 @@ final class PropertyCheck {
     }
 
     /** By the same calls as Flowable's detectors make for every message. */
-    private static boolean isXPath(String text) {
+    static boolean isXPath(String text) {
         try {
             return XPathFactory.newInstance().newXPath().compile(text) != null;
-        } catch (XPathExpressionException e) {
+        } catch (XPathExpressionException | RuntimeException e) {
             return false;
         }
     }
@@ -275,9 +321,11 @@ final class PropertyCheck {
         return property.getAnnotation(Property.class);
     }
 
-    /** Or a list of texts. */
+    /** Or a list or map of texts. */
     private static boolean isText(RecordComponent property) {
-        return property.getType() == String.class || property.getType() == List.class;
+        return property.getType() == String.class
+                || property.getType() == List.class
+                || property.getType() == Map.class;
     }
 
     private static Text text(RecordComponent property) {

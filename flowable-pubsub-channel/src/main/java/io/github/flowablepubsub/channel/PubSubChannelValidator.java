@@ -44,6 +44,9 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
     @Override
     public void deploy(EventDeploymentEntity deployment) {
         Context.getCommandContext().addAttribute(DEPLOYED_BEFORE, !deployment.isNew());
+        if (deployment.isNew() && deployment.getResources() != null) {
+            deployment.getResources().values().forEach(DefinitionFiles::prepare);
+        }
     }
 
     /** Whether Flowable reads a deployment of an earlier time right now. */

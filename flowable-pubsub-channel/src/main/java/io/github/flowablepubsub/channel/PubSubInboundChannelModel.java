@@ -3,6 +3,7 @@ package io.github.flowablepubsub.channel;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
+import io.github.flowablepubsub.reading.Decoder;
 import java.util.Map;
 import org.flowable.eventregistry.model.InboundChannelModel;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
 
     @Nullable
     String whyDisabled;
+
+    /** Set with the file if it names a schema, else with the first message. */
+    volatile @Nullable Decoder decoder;
+
+    final ChannelWarnings warnings = new ChannelWarnings();
 
     /** Flowable asks for the key also where the file can't be used. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

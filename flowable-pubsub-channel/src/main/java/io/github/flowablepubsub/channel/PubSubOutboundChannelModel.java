@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelMode
 import java.util.Map;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.api.OutboundEventProcessingPipeline;
+import org.flowable.eventregistry.impl.pipeline.DefaultOutboundEventProcessingPipeline;
 import org.flowable.eventregistry.model.OutboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,18 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
     @Override
     public void readWith(ChannelConfigReader reader) {
         config = reader.read(this);
+    }
+
+    @Override
+    public void setOutboundEventProcessingPipeline(Object pipeline) {
+        if (config != null
+                && config.pipelineDelegateExpression() == null
+                && !config.serializerType().equals("expression")
+                && pipeline instanceof DefaultOutboundEventProcessingPipeline stock) {
+            stock.setOutboundEventSerializer(new ExactSerializer(
+                    stock.getOutboundEventSerializer(), config.serializerType().equals("xml")));
+        }
+        super.setOutboundEventProcessingPipeline(pipeline);
     }
 
     /** Who sends through it is told why that fails. */

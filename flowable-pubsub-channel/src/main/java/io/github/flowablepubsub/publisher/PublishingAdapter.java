@@ -3,6 +3,7 @@ package io.github.flowablepubsub.publisher;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.channel.AttributeRules;
 import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.channel.OutboundChannelConfig.OrderingKey;
@@ -11,9 +12,12 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.events.Tracing;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,6 +26,7 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.eventregistry.api.OutboundEvent;
 import org.flowable.eventregistry.api.OutboundEventChannelAdapter;
+import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +42,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
 
     private final OutboundChannelConfig channel;
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final Set<List<String>> reportedFields = ConcurrentHashMap.newKeySet();
     private final PubSubPublisher publisher;
     private final Connections connections;
     private final Tracing tracing;
@@ -55,7 +61,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
 
     @Override
     public void sendEvent(OutboundEvent<Object> event) {
-        Map<String, String> attributes = new HashMap<>();
+        Map<String, String> attributes = new HashMap<>(channel.attributes());
         event.getHeaders().forEach((name, value) -> {
             if (value != null) {
                 attributes.put(name, value.toString());
@@ -64,7 +70,12 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         if (channel.eventKeyAttribute() != null) {
             attributes.put(channel.eventKeyAttribute(), event.getEventInstance().getEventKey());
         }
-        attributes.put(MessageKeys.EVENT_ID, eventId());
+        String id = eventId();
+        attributes.put(MessageKeys.EVENT_ID, id);
+        if (channel.cloudEvents() != null) {
+            addContext(attributes, channel.cloudEvents(), event.getEventInstance(), id);
+        }
+        attributes.forEach(this::requireAccepted);
         tracing.publish(channel.key(), attributes, () -> {
             PubsubMessage.Builder message =
                     PubsubMessage.newBuilder().setData(data(event.getBody())).putAllAttributes(attributes);
@@ -74,6 +85,37 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
             }
             publisher.publish(connection.get(), channel, message.build());
         });
+    }
+
+    /** Binary content mode of the CloudEvents Pub/Sub binding. Header fields and fixed attributes take precedence. */
+    private void addContext(
+            Map<String, String> attributes, OutboundChannelConfig.CloudEvents context, EventInstance event, String id) {
+        attributes.put("ce-specversion", "1.0");
+        attributes.putIfAbsent("ce-id", id);
+        attributes.putIfAbsent("ce-source", context.source());
+        attributes.putIfAbsent("ce-type", Objects.requireNonNullElse(context.type(), event.getEventKey()));
+        Object subject = field(event, "cloudEvents.subjectField", context.subjectField());
+        if (subject != null && !subject.toString().isEmpty()) {
+            attributes.putIfAbsent("ce-subject", subject.toString());
+        }
+        String contentType = attributes.getOrDefault("content-type", attributes.get("ce-datacontenttype"));
+        if (contentType == null
+                && channel.pipelineDelegateExpression() == null
+                && !channel.serializerType().equals("expression")) {
+            contentType = "application/" + channel.serializerType();
+        }
+        if (contentType != null) { // the binding names both
+            attributes.put("content-type", contentType);
+            attributes.put("ce-datacontenttype", contentType);
+        }
+    }
+
+    private void requireAccepted(String name, String value) {
+        String problem = AttributeRules.problem(name, value);
+        if (problem != null) {
+            throw new FlowableIllegalArgumentException(
+                    "Channel " + channel.key() + " can't publish: attribute " + name + " " + problem);
+        }
     }
 
     /** Of the job that sends the event; without one the event is sent within a transaction, and new with each try. */
@@ -113,8 +155,23 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
                     connections.beans().find(channel.key(), key.delegateExpression(), Function.class);
             return bean.apply(event);
         }
-        return event.getEventInstance().getPayloadInstances().stream()
-                .filter(field -> field.getDefinitionName().equals(key.eventField()))
+        return field(event.getEventInstance(), "orderingKey.eventField", key.eventField());
+    }
+
+    /** The value of the field that an option names. Warns once if the event has no such field. */
+    private @Nullable Object field(EventInstance event, String option, @Nullable String name) {
+        List<EventPayloadInstance> fields = event.getPayloadInstances().stream()
+                .filter(field -> field.getDefinitionName().equals(name))
+                .toList();
+        if (name != null && fields.isEmpty() && reportedFields.add(List.of(event.getEventKey(), option))) {
+            log.warn(
+                    "Channel {}: {} {} has no effect on event {}, which is sent without that field. Correct the name, or declare the field and set it in the task",
+                    channel.key(),
+                    option,
+                    name,
+                    event.getEventKey());
+        }
+        return fields.stream()
                 .map(EventPayloadInstance::getValue)
                 .filter(Objects::nonNull)
                 .findFirst()

@@ -23,6 +23,7 @@ class ArchitectureTest {
     private static final String EDGES =
             """
             channel -> inbox
+            channel -> reading
             connection -> channel
             correlation -> channel
             correlation -> events
@@ -37,8 +38,10 @@ class ArchitectureTest {
             engine -> delivery
             engine -> events
             engine -> inbox
+            engine -> mirror
             engine -> operations
             engine -> publisher
+            engine -> relay
             engine -> subscriber
             events -> inbox
             operations -> channel
@@ -46,9 +49,12 @@ class ArchitectureTest {
             operations -> delivery
             operations -> events
             operations -> inbox
+            operations -> relay
             publisher -> channel
             publisher -> connection
             publisher -> events
+            relay -> delivery
+            relay -> inbox
             subscriber -> channel
             subscriber -> connection
             subscriber -> delivery

@@ -59,4 +59,13 @@ class EarlierOptionsTest {
         assertThat(files.refusal(fileWith("'policy': {'events': {'a': {'parking': {'laterMessages': 'wait'}}}}")))
                 .contains("can't differ between events");
     }
+
+    @Test
+    void anApplicationDurationWithoutUnitIsInMilliseconds() {
+        ChannelPolicy policy = new ChannelConfigReader(
+                        text -> text, Map.of("policy.buffer.time-to-live", "0", "policy.retry.initial-delay", 500))
+                .defaultPolicy();
+        assertThat(policy.buffer().timeToLive()).isZero();
+        assertThat(policy.retry().initialDelay()).hasMillis(500);
+    }
 }

@@ -65,7 +65,7 @@ class GeneratedFilesTest {
         String table = properties.entrySet().stream()
                 .map(property -> "| `%s` | %s | %s | %s |\n"
                         .formatted(
-                                property.getKey(),
+                                property.getKey() + (property.getValue().getType() == Map.class ? ".NAME" : ""),
                                 PropertyCheck.allowed(property.getValue()),
                                 defaultOf(property.getKey()).isMissingNode()
                                         ? ""
@@ -190,13 +190,22 @@ class GeneratedFilesTest {
     private static ObjectNode value(String path, RecordComponent property) {
         Class<?> type = property.getType();
         ObjectNode schema = MAPPER.createObjectNode();
+        if (type == OutboundChannelConfig.OrderingKey.class) {
+            schema.putArray("anyOf")
+                    .add(section(path + ".", type, Set.of()))
+                    .addObject()
+                    .put("type", "string");
+            return schema;
+        }
         if (type.isRecord() && PropertyCheck.isSection(type)) {
             return section(path + ".", type, Set.of());
         }
-        if (path.equals("policy.events")) {
-            schema.put("type", "object")
-                    .set("additionalProperties", section("policy.", ChannelPolicy.class, PropertyCheck.OF_AN_EVENT));
-            return schema;
+        if (type == Map.class) {
+            Class<?> values = PropertyCheck.mapValues(property);
+            ObjectNode each = values == String.class
+                    ? MAPPER.createObjectNode().put("type", "string")
+                    : section(path.replace("events", ""), values, PropertyCheck.ofAnEvent(values));
+            return schema.put("type", "object").set("additionalProperties", each);
         }
         List<String> words = PropertyCheck.words(property);
         if (type == Object.class) {

@@ -69,6 +69,8 @@ record UnusualInput(
     static List<UnusualInput> all() {
         return List.of(
                 unreadable("not JSON", "hallo"),
+                unreadable("trailing garbage", order("muell") + " garbage"),
+                unreadable("two documents", order("doppelt") + order("doppelt")),
                 unreadable("half an object", "{\"auftragId\": \"4711\""),
                 unreadable("NUL character in the body", "{\"auftragId\": \"47" + NUL + "11\"}"),
                 new UnusualInput(
@@ -80,7 +82,7 @@ record UnusualInput(
                         "UNREADABLE"),
                 unreadable("deep nesting", "[".repeat(100_000)),
                 unreadable("deep nesting in a field", "{\"a\":".repeat(100_000)),
-                unreadable("byte order mark", "\uFEFF" + order("bom")),
+                waits("byte order mark", "\uFEFF" + order("bom")),
                 new UnusualInput(
                         "no body but attributes",
                         FIXED,
@@ -95,10 +97,10 @@ record UnusualInput(
                         Map.of("a" + NUL + "b", "c" + NUL, "\"'\\", "😀\r\n</x>", "ü", "\u2028"),
                         "WAITING",
                         "NO_MATCH"),
-                withoutKey("JSON array", "[1, 2]"),
-                withoutKey("JSON number", "42"),
-                withoutKey("JSON string", "\"4711\""),
-                withoutKey("JSON null", "null"),
+                unreadable("JSON array", "[1, 2]"),
+                unreadable("JSON number", "42"),
+                unreadable("JSON string", "\"4711\""),
+                unreadable("JSON null", "null"),
                 withoutKey("missing field", "{\"andere\": 1}"),
                 withoutKey("null field", "{\"auftragId\": null}"),
                 withoutKey("empty field", order("")),
@@ -145,8 +147,6 @@ record UnusualInput(
     /** Inputs that may be read or not, as the JSON library likes; kept they must be. */
     static List<UnusualInput> allowedEitherWay() {
         return List.of(
-                fixed("trailing garbage", order("muell") + " garbage", "?", null),
-                fixed("two documents", order("doppelt") + order("doppelt"), "?", null),
                 fixed("tiny exponent", "{\"auftragId\": \"t5\", \"erledigtePositionen\": 1e-999999999}", "?", null),
                 new UnusualInput("blanks only", FIXED, ByteString.copyFrom("  \n", UTF_8), Map.of(), "?", null));
     }

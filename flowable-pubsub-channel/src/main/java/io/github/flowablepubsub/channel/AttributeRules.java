@@ -1,0 +1,29 @@
+package io.github.flowablepubsub.channel;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Internal: what Pub/Sub accepts as an attribute. */
+public final class AttributeRules {
+    private static final int MAX_NAME_BYTES = 256;
+    private static final int MAX_VALUE_BYTES = 1024;
+
+    /** Google's own client libraries publish these. */
+    private static final Set<String> TRACE_CONTEXT = Set.of("googclient_traceparent", "googclient_tracestate");
+
+    private AttributeRules() {}
+
+    /** Why Pub/Sub would refuse the attribute, and the fix; null when it is accepted. */
+    public static @Nullable String problem(String name, String value) {
+        if (name.toLowerCase(Locale.ROOT).startsWith("goog") && !TRACE_CONTEXT.contains(name)) {
+            return "starts with goog, which Pub/Sub reserves; rename it";
+        } else if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+            return "has a name above Pub/Sub's limit of " + MAX_NAME_BYTES + " bytes; shorten it";
+        } else if (value.getBytes(StandardCharsets.UTF_8).length > MAX_VALUE_BYTES) {
+            return "has a value above Pub/Sub's limit of " + MAX_VALUE_BYTES + " bytes; send it in the body";
+        }
+        return null;
+    }
+}

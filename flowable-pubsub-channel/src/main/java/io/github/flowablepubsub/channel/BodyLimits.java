@@ -1,0 +1,22 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.reading.Limits;
+
+/** {@code consumer.limits}: a body past one of them is unreadable. */
+public record BodyLimits(
+        @Property(value = "Levels of nesting in a body.", min = "1", max = "1000") int maxDepth,
+        @Property(value = "Tokens in a body: names, values, brackets and tags.", min = "1", max = "2147483647")
+                long maxTokens,
+        @Property(value = "Tokens of a body that fields and beans may load into memory.", min = "1", max = "2147483647")
+                long maxTreeTokens,
+        @Property("Size of a gzip body when inflated.") ByteSize maxInflatedBytes) {
+
+    static BodyLimits defaults() {
+        return ChannelConfigReader.MAPPER.convertValue(
+                ChannelConfigReader.builtIn().at("/consumer/limits"), BodyLimits.class);
+    }
+
+    Limits forReading() {
+        return new Limits(maxDepth, maxTokens, maxTreeTokens, maxInflatedBytes.bytes());
+    }
+}

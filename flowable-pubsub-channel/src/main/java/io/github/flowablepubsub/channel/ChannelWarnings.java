@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.channel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.model.EventPayload;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Warns where a channel file and its events do not fit together: once per event definition and deployed channel. */
+final class ChannelWarnings {
+    private static final Logger log = LoggerFactory.getLogger(ChannelWarnings.class);
+
+    private final Set<String> checked = ConcurrentHashMap.newKeySet();
+    private final Set<String> hinted = ConcurrentHashMap.newKeySet();
+
+    void missingFields(RegisteredChannel channel, EventDefinitions.Known event, String messageId, String hint) {
+        log.atLevel(hinted.add(event.id()) ? Level.WARN : Level.DEBUG)
+                .log(
+                        "Message {} of channel {} lacks fields of event {}: {}. Further such messages are logged at DEBUG",
+                        messageId,
+                        channel.id(),
+                        event.model().getKey(),
+                        hint);
+    }
+
+    /**
+     * Events are deployed apart from channels, so this can't be checked at deployment.
+     *
+     * @param result the event after the application's beans, which may add fields
+     */
+    void checkOptions(RegisteredChannel channel, EventDefinitions.Known event, EventInstance result) {
+        if (!checked.add(event.id())) {
+            return;
+        }
+        List<EventPayload> fields = new ArrayList<>(event.model().getPayload());
+        result.getPayloadInstances().forEach(field -> fields.add(field.getEventPayloadDefinition()));
+        String key = event.model().getKey();
+        for (String option : unmatchedOptions(channel.config(), key, fields)) {
+            log.warn(
+                    "Channel {}: {} has no effect on event {}, which does not declare it. Correct the name, or add it to the event definition",
+                    channel.id(),
+                    option,
+                    key);
+        }
+    }
+
+    private static List<String> unmatchedOptions(ChannelConfig config, String eventKey, List<EventPayload> fields) {
+        List<String> names = fields.stream().map(EventPayload::getName).toList();
+        List<String> parameters = fields.stream()
+                .filter(EventPayload::isCorrelationParameter)
+                .map(EventPayload::getName)
+                .toList();
+        List<String> options = new ArrayList<>();
+        String deduplication = config.policy().deduplication().key();
+        if (namesNoneOf(deduplication, "payload:", names)
+                || (deduplication.equals("correlationKey") && parameters.isEmpty())) {
+            options.add("policy.deduplication.key " + deduplication);
+        }
+        if (namesNoneOf(config.policy().order(), "parameter:", parameters)) {
+            options.add("policy.order " + config.policy().order());
+        }
+        mappedFor(config, eventKey).stream()
+                .filter(name -> !names.contains(name))
+                .forEach(name -> options.add("the mapping of field " + name));
+        return options;
+    }
+
+    private static boolean namesNoneOf(String option, String prefix, List<String> names) {
+        return option.startsWith(prefix) && !names.contains(option.substring(prefix.length()));
+    }
+
+    /** Where a channel has several events, each may use only some of the shared fields. */
+    private static Set<String> mappedFor(ChannelConfig config, String eventKey) {
+        MappingSettings mapping = config.mapping();
+        ChannelConfig.KeyDetection detection = config.channelEventKeyDetection();
+        if (mapping == null) {
+            return Set.of();
+        } else if (config.eventKeyAttribute() == null && detection != null && detection.fixedValue() != null) {
+            return mapping.of(eventKey).fields().keySet();
+        }
+        MappingSettings event = mapping.events().get(eventKey);
+        return event == null ? Set.of() : event.fields().keySet();
+    }
+}

@@ -1,0 +1,108 @@
+package io.github.flowablepubsub.channel;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelConfig.KeyDetection;
+import io.github.flowablepubsub.channel.ChannelConfig.TenantDetection;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.reading.Body;
+import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.UnreadableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.flowable.eventregistry.api.FlowableEventInfo;
+import org.flowable.eventregistry.api.InboundEventTenantDetector;
+import org.flowable.eventregistry.impl.pipeline.DefaultInboundEventProcessingPipeline;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the event key and the tenant of a message, with Flowable's precedence but without its tree of the whole body. */
+record Detection(
+        ChannelConfig config,
+        DefaultInboundEventProcessingPipeline<Object> pipeline,
+        FlowableEventInfo<Object> message,
+        Body body) {
+
+    String eventKey() {
+        String attribute = config.eventKeyAttribute();
+        Object named = attribute == null ? null : message.getHeaders().get(attribute);
+        String key = named == null ? detectKey() : named.toString();
+        if (key == null || key.isBlank() || key.equals("null")) { // what Flowable 7.2 makes of JSON null
+            throw new UnreadableException(
+                    "No event key was found in the message; fix the publisher, or " + keySources());
+        }
+        // PostgreSQL refuses to look for a NUL character, and with it the whole transaction.
+        if (!Keys.column(key).equals(key)) {
+            throw new UnreadableException("The event key of the message has " + key.length()
+                    + " characters, or ones that no event definition's key can have; check " + keySources());
+        }
+        return key;
+    }
+
+    private @Nullable String detectKey() {
+        KeyDetection detection = config.channelEventKeyDetection();
+        if (detection == null) {
+            return null;
+        }
+        if (config.deserializerDelegateExpression() == null) {
+            Location location = location(detection, isXml());
+            if (detection.fixedValue() != null) {
+                return detection.fixedValue();
+            } else if (location != null) {
+                return body.text(location);
+            }
+        }
+        return pipeline.detectEventDefinitionKey(message);
+    }
+
+    static @Nullable Location location(KeyDetection detection, boolean xml) {
+        if (!xml && detection.jsonField() != null) {
+            return new Location("", detection.jsonField());
+        }
+        String path = xml ? detection.xmlXPathExpression() : detection.jsonPointerExpression();
+        return path == null ? null : Location.at(path);
+    }
+
+    private String keySources() {
+        List<String> sources = new ArrayList<>();
+        if (config.eventKeyAttribute() != null) {
+            sources.add("eventKeyAttribute (" + config.eventKeyAttribute() + ", case-sensitive)");
+        }
+        KeyDetection detection = config.channelEventKeyDetection();
+        if (detection != null) {
+            Location location = location(detection, isXml());
+            sources.add("channelEventKeyDetection"
+                    + (location == null
+                            ? ""
+                            : " (" + Objects.requireNonNullElse(location.child(), location.path()) + ")"));
+        }
+        return String.join(" or ", sources);
+    }
+
+    @Nullable
+    String tenantId() {
+        String tenantId = detectTenant();
+        if (Strings.isNullOrEmpty(tenantId) && config.findsTenantInBody()) {
+            throw new UnreadableException(
+                    "No tenant was found; without one, all tenants would get the message. Fix the publisher or channelEventTenantIdDetection");
+        }
+        return tenantId;
+    }
+
+    private @Nullable String detectTenant() {
+        TenantDetection detection = config.channelEventTenantIdDetection();
+        if (detection != null && config.deserializerDelegateExpression() == null) {
+            String path = isXml() ? detection.xPathExpression() : detection.jsonPointerExpression();
+            if (detection.fixedValue() != null) {
+                return detection.fixedValue();
+            } else if (path != null) {
+                return body.text(Location.at(path));
+            }
+        }
+        InboundEventTenantDetector<Object> detector = pipeline.getInboundEventTenantDetector();
+        return detector == null ? "" : detector.detectTenantId(message);
+    }
+
+    private boolean isXml() {
+        return config.deserializerType().equals("xml");
+    }
+}

@@ -1,0 +1,90 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.reading.Decoder;
+import io.github.flowablepubsub.reading.Mapping;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that mapping, schema and detection fit a channel's {@code deserializerType}. */
+record FormatCheck(PropertyCheck check, ChannelConfig config) {
+
+    /** Formats that Flowable does not know. It builds its JSON pipeline for them. */
+    static final Set<String> ADDED_FORMATS = Set.of("raw", "avro", "protobuf");
+
+    /** Reports problems to the check. Returns the decoder of the channel's schema, if it has one. */
+    @Nullable
+    Decoder run() {
+        String format = config.deserializerType();
+        MappingSettings mapping = config.mapping();
+        if (mapping != null) {
+            check.require(
+                    config.pipelineDelegateExpression() == null,
+                    "mapping",
+                    "has no effect with pipelineDelegateExpression; remove one of them");
+            paths("mapping", mapping);
+            mapping.events().forEach((key, event) -> paths("mapping.events." + key, event));
+        }
+        check.require(
+                !ADDED_FORMATS.contains(format)
+                        || (config.deserializerDelegateExpression() == null
+                                && config.pipelineDelegateExpression() == null),
+                "deserializerType",
+                format + " has no effect with a deserializer or pipeline bean; remove one of them");
+        if (format.equals("raw")) {
+            ChannelConfig.KeyDetection key = config.channelEventKeyDetection();
+            String problem = "can't look into a raw body; use fixedValue or delegateExpression";
+            check.require(
+                    key == null || Detection.location(key, false) == null,
+                    "channelEventKeyDetection",
+                    problem + ", or eventKeyAttribute");
+            check.require(!config.findsTenantInBody(), "channelEventTenantIdDetection", problem);
+        }
+        return schema(format);
+    }
+
+    private @Nullable Decoder schema(String format) {
+        SchemaSettings schema = config.schema();
+        boolean needed = format.equals("avro") || format.equals("protobuf");
+        check.require(schema != null || !needed, "schema", "is missing; needed with deserializerType " + format);
+        check.require(schema == null || needed, "schema", "needs deserializerType avro or protobuf");
+        try {
+            return schema != null && needed ? schema.load(format.equals("avro")) : null;
+        } catch (RuntimeException e) {
+            check.require(false, "schema", "can't be loaded: " + e.getMessage());
+            return null;
+        }
+    }
+
+    private void paths(String section, MappingSettings mapping) {
+        if (mapping.root() != null) {
+            path(section + ".root", mapping.root(), "");
+        }
+        mapping.fields().forEach((field, source) -> {
+            String property = section + ".fields." + field;
+            if (source.startsWith(Mapping.ATTRIBUTE)) {
+                check.require(
+                        source.matches(Mapping.ATTRIBUTE + "\\S.*"),
+                        property,
+                        "needs the attribute's name right after the colon");
+            } else {
+                path(property, source, ", or attribute:NAME");
+            }
+        });
+    }
+
+    private void path(String property, String path, String alternative) {
+        switch (config.deserializerType()) {
+            case "raw" -> check.require(false, property, "can't look into a raw body; map fields to attribute:NAME");
+            case "xml" -> {
+                check.require(
+                        PropertyCheck.isXPath(path),
+                        property,
+                        "must be an XPath expression such as /order/id" + alternative);
+                check.require(
+                        !Mapping.hasUnusablePrefix(path), property, "can't resolve namespace prefixes; leave them out");
+            }
+            default ->
+                check.require(path.startsWith("/"), property, "must be a JSON pointer such as /order/id" + alternative);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.github.flowablepubsub.channel;
+
+import com.google.common.base.CharMatcher;
+import io.github.flowablepubsub.reading.Mapping;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** {@code mapping}: where the fields of events are in a message. */
+public record MappingSettings(
+        @Property("JSON pointer or XPath under which fields are looked up by name.") @Nullable String root,
+        @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,
+        @Property("By event key: root and fields that override the channel's.") Map<String, MappingSettings> events) {
+
+    /** Takes copies; null is none. */
+    public MappingSettings {
+        fields = fields == null ? Map.of() : Map.copyOf(fields);
+        events = events == null ? Map.of() : Map.copyOf(events);
+    }
+
+    Mapping of(String eventKey) {
+        MappingSettings event = events.getOrDefault(eventKey, this);
+        Map<String, String> merged = new HashMap<>(fields);
+        merged.putAll(event.fields);
+        String path = event.root == null ? root : event.root;
+        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged);
+    }
+}

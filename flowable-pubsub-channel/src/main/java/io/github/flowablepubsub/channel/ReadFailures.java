@@ -1,0 +1,42 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.reading.UnreadableException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells the failures that are a message's fault from those that are not. */
+final class ReadFailures {
+    private static final int MAX_CAUSES = 50;
+    private static final int MAX_CAUSES_SHOWN = 5;
+    private static final int MAX_TEXT = 900;
+
+    private ReadFailures() {}
+
+    /** Describes the failure, or throws the error of the JVM or the class path that caused it. */
+    static Reading.Unreadable unreadable(Throwable failure) {
+        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
+        String summary = "Reading failed with " + failure.getClass().getSimpleName()
+                + "; check the message against the channel's beans";
+        for (Throwable cause : causes) {
+            if (cause instanceof OutOfMemoryError || cause instanceof LinkageError) {
+                throw (Error) cause;
+            } else if (cause instanceof UnreadableException) {
+                summary = String.valueOf(cause.getMessage());
+            }
+        }
+        String details = causes.stream()
+                .filter(cause -> !(cause instanceof UnreadableException))
+                .limit(MAX_CAUSES_SHOWN)
+                .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
+                .collect(Collectors.joining(", caused by "));
+        return new Reading.Unreadable(Keys.text(summary, MAX_TEXT)
+                + Reason.MESSAGES
+                + (details.isEmpty() ? "none" : Keys.text(details, MAX_TEXT)));
+    }
+}

@@ -1,0 +1,45 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.reading.Decoder;
+import io.github.flowablepubsub.reading.SchemaDecoder;
+import io.github.flowablepubsub.reading.TopicSchema;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** {@code schema}: the Avro or Protobuf schema of a topic. */
+public record SchemaSettings(
+        @Property("The .avsc file or descriptor set: a class path resource, or file:PATH.") @Nullable String resource,
+        @Property("Generated Avro or Protobuf class, in place of resource.") @Nullable String className,
+        @Property("Full name of the Protobuf message, if the descriptor set has several.") @Nullable String messageType,
+        @Property("Pub/Sub's revision ID of this schema; * accepts any revision.") @Nullable String revisionId,
+        @Property("By revision ID: the resource of another revision.") Map<String, String> revisions,
+        @Property(
+                        value = "Encoding of messages without googclient_schemaencoding; binary if not set.",
+                        words = {"binary", "json"})
+                @Nullable
+                String encoding) {
+
+    /** Takes a copy; null is none. */
+    public SchemaSettings {
+        revisions = revisions == null ? Map.of() : Map.copyOf(revisions);
+    }
+
+    Decoder load(boolean avro) {
+        TopicSchema schema;
+        if (resource != null && className == null) {
+            schema = avro ? TopicSchema.avro(resource) : TopicSchema.protobuf(resource, messageType);
+        } else if (className != null && resource == null) {
+            schema = avro ? TopicSchema.avroClass(className) : TopicSchema.protobufClass(className);
+        } else {
+            throw new IllegalArgumentException("Set either schema.resource or schema.className");
+        }
+        Map<String, TopicSchema> known = new HashMap<>();
+        revisions.forEach((id, file) -> known.put(id, schema.revision(file)));
+        if (revisionId != null) {
+            known.putIfAbsent(revisionId, schema);
+        }
+        return new SchemaDecoder(schema, known, Objects.requireNonNullElse(encoding, "binary"));
+    }
+}

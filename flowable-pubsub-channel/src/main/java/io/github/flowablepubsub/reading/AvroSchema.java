@@ -1,0 +1,87 @@
+package io.github.flowablepubsub.reading;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.avro.Schema;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
+
+/** An Avro schema. Avro is optional: only this class and {@link AvroWalk} refer to it. */
+final class AvroSchema extends TopicSchema {
+    private final Schema writer;
+
+    /** The writer's schema with the names that the reader's aliases give. */
+    private final Schema renamed;
+
+    private final Map<String, Schema> readerRecords = new HashMap<>();
+
+    private AvroSchema(Schema writer, Schema reader) {
+        this.writer = writer;
+        this.renamed = Schema.applyAliases(writer, reader);
+        collectRecords(reader);
+    }
+
+    static TopicSchema parse(byte[] file) {
+        return of(schema(file));
+    }
+
+    static TopicSchema of(Object schema) {
+        return new AvroSchema((Schema) schema, (Schema) schema);
+    }
+
+    private static Schema schema(byte[] file) {
+        return new Schema.Parser().parse(new String(ByteOrderMark.strip(file), StandardCharsets.UTF_8));
+    }
+
+    private void collectRecords(Schema schema) {
+        switch (schema.getType()) {
+            case RECORD -> {
+                if (readerRecords.put(schema.getFullName(), schema) == null) {
+                    schema.getFields().forEach(field -> collectRecords(field.schema()));
+                }
+            }
+            case UNION -> schema.getTypes().forEach(this::collectRecords);
+            case ARRAY -> collectRecords(schema.getElementType());
+            case MAP -> collectRecords(schema.getValueType());
+            default -> {}
+        }
+    }
+
+    @Override
+    public TopicSchema revision(String resource) {
+        return new AvroSchema(schema(load(resource)), writer);
+    }
+
+    @Override
+    TreeSource binary(byte[] body, Limits limits) {
+        return visitor -> {
+            try {
+                BinaryDecoder in = DecoderFactory.get().binaryDecoder(body, null);
+                new AvroWalk(in, readerRecords, visitor).value(null, renamed);
+                if (!in.isEnd()) {
+                    throw new IOException("Bytes remain after the record");
+                }
+            } catch (IOException | RuntimeException e) {
+                throw mismatch("Avro", e);
+            }
+        };
+    }
+
+    @Override
+    TreeSource json(JsonSource body, Limits limits) {
+        body.checkAsTree(limits, 1); // the library buffers fields that are out of order
+
+        return visitor -> {
+            try (InputStream text =
+                    body.text().asByteSource(StandardCharsets.UTF_8).openStream()) {
+                new AvroWalk(DecoderFactory.get().jsonDecoder(writer, text), readerRecords, visitor)
+                        .value(null, renamed);
+            } catch (IOException | RuntimeException e) {
+                throw mismatch("Avro", e);
+            }
+        };
+    }
+}

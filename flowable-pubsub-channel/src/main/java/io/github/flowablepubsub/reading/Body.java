@@ -1,0 +1,53 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
+
+/** The body of one message. Decoded on demand, and only as far as needed. Not thread safe. */
+public abstract class Body {
+    Body() {}
+
+    /** Wraps the result of an application's deserializer, so that mapping applies to JSON and XML trees. */
+    public static Body deserialized(Object tree) {
+        if (tree instanceof Document document) {
+            return new XmlBody(document);
+        } else if (FlowableJson.isNode(tree)) {
+            return new TreeBody(visitor -> JsonSource.of(tree.toString()).accept(visitor), Limits.NONE, tree);
+        }
+        return new Body() {
+            @Override
+            public Object whole() {
+                return tree;
+            }
+        };
+    }
+
+    /** The whole body as Flowable's beans expect it: a JSON node, a document, text or bytes. */
+    public abstract Object whole();
+
+    /** Throws {@link UnreadableException} if the body is malformed or past a limit. */
+    public void validate() {}
+
+    /** The event key or tenant at a location; null when there is none. As in Flowable, a JSON pointer only finds strings. */
+    public @Nullable String text(Location location) {
+        Value value = find(List.of(location)).get(location);
+        if (value == null || (location.child() == null && value.kind() != Kind.TEXT)) {
+            return null;
+        }
+        return value.text();
+    }
+
+    /** The values that exist at these locations. */
+    Map<Location, Value> find(Collection<Location> locations) {
+        return Map.of();
+    }
+
+    /** Throws {@link UnreadableException} if there is a value at this path that can't have fields. */
+    void requireObject(String path) {}
+
+    /** Feeds the names in the body to a search for missing fields. */
+    void search(FieldSearch search) {}
+}

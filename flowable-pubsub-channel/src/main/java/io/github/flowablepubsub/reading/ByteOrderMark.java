@@ -1,0 +1,20 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.Arrays;
+
+/** The UTF-8 byte-order mark, which Windows tools write. */
+public final class ByteOrderMark {
+    private static final byte[] MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+    private ByteOrderMark() {}
+
+    /** The content without a mark; the same array when it has none. */
+    public static byte[] strip(byte[] content) {
+        return length(content) == 0 ? content : Arrays.copyOfRange(content, MARK.length, content.length);
+    }
+
+    static int length(byte[] content) {
+        boolean marked = content.length >= MARK.length && Arrays.equals(content, 0, MARK.length, MARK, 0, MARK.length);
+        return marked ? MARK.length : 0;
+    }
+}

@@ -1,0 +1,36 @@
+package io.github.flowablepubsub.reading;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.google.common.base.Utf8;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Opens the bodies of one format. Thread safe. */
+@FunctionalInterface
+public interface Decoder {
+
+    /** Opens a body; it is parsed when it is first used. */
+    Body open(byte[] body, Map<String, String> attributes, Limits limits);
+
+    /** JSON, with the syntax extensions that the engine's own deserializer accepts. */
+    static Decoder json(Consumer<String> engineDeserializer) {
+        JsonFactory syntax = JsonSyntax.acceptedBy(engineDeserializer);
+        return (body, attributes, limits) -> new TreeBody(JsonSource.of(Gzip.inflate(body, limits), syntax), limits);
+    }
+
+    /** XML without a document type. */
+    static Decoder xml() {
+        return (body, attributes, limits) -> new XmlBody(new XmlParser(Gzip.inflate(body, limits), limits));
+    }
+
+    /** Text or bytes. */
+    static Decoder raw() {
+        return (body, attributes, limits) -> new RawBody(body, limits);
+    }
+
+    /** Text where the body is valid UTF-8, else the bytes. */
+    static Object textOrBytes(byte[] body) {
+        return Utf8.isWellFormed(body) ? new String(body, StandardCharsets.UTF_8) : body;
+    }
+}

@@ -1,0 +1,93 @@
+package io.github.flowablepubsub.reading;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Set;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts values exactly to the types that event definitions declare. Flowable reads a text, or too large a number, as 0, and the
+ * instance that waits for 0 gets the message.
+ */
+public final class FieldTypes {
+    private static final Set<String> STANDARD = Set.of("string", "integer", "long", "double", "boolean", "json");
+
+    /** The same limit as Jackson's: the time to read a number grows with the square of its length. */
+    static final int MAX_DIGITS = 1000;
+
+    private FieldTypes() {}
+
+    /** Whether Flowable knows this type. */
+    public static boolean isStandard(@Nullable String type) {
+        return type != null && STANDARD.contains(type);
+    }
+
+    /** The value for the event. A type that Flowable lacks gets the text, as it does there. */
+    static @Nullable Object read(String eventKey, EventPayload field, Value value) {
+        String text = value.text();
+        String type = isStandard(field.getType()) ? field.getType() : "string";
+        if (value.kind() == Kind.NULL) {
+            return null;
+        } else if (type.equals("json") || field.isFullPayload() || (field.getType() == null && text == null)) {
+            return value.json().get();
+        } else if (text != null && type.equals("string")) {
+            return text;
+        } else if (text != null && value.kind() != Kind.ELEMENTS) {
+            if (text.isBlank() && !field.isCorrelationParameter()) {
+                return null;
+            } else if (value.kind() == Kind.XML_TEXT
+                    && type.equals("boolean")
+                    && text.strip().matches("[01]")) {
+                return text.strip().equals("1");
+            }
+            Object exact = exact(type, text);
+            if (exact != null) {
+                return exact;
+            }
+        }
+        throw new UnreadableException("Field " + field.getName() + " of event " + eventKey + " is declared as "
+                + field.getType() + ", but the message has " + value.kind().description
+                + " there that is not exactly one; fix the publisher, the field's type or its mapping");
+    }
+
+    /** The same value in one of Flowable's scalar types, null when there is none. */
+    public static @Nullable Object exact(String type, String text) {
+        try {
+            return switch (type) {
+                case "string" -> text;
+                case "boolean" -> text.strip().matches("(?i)true|false") ? Boolean.valueOf(text.strip()) : null;
+                case "integer" -> number(text).intValueExact();
+                case "long" -> number(text).longValueExact();
+                case "double" -> exactDouble(number(text));
+                default -> null;
+            };
+        } catch (ArithmeticException | NumberFormatException e) {
+            return null;
+        }
+    }
+
+    private static BigDecimal number(String text) {
+        String digits = text.strip();
+        if (digits.length() > MAX_DIGITS) {
+            throw new NumberFormatException("Too long");
+        }
+        return new BigDecimal(digits);
+    }
+
+    /** Fractions are rounded, as is the way of a double, but never to 0; whole numbers must keep the digits that were sent. */
+    private static @Nullable Double exactDouble(BigDecimal number) {
+        double nearest = number.doubleValue();
+        BigDecimal digits = number.stripTrailingZeros();
+        if (!Double.isFinite(nearest)) {
+            return null;
+        } else if (digits.scale() > 0) {
+            return nearest == 0 ? null : nearest;
+        }
+        BigDecimal printed = new BigDecimal(nearest).round(new MathContext(digits.precision(), RoundingMode.HALF_EVEN));
+        boolean same =
+                printed.compareTo(number) == 0 || BigDecimal.valueOf(nearest).compareTo(number) == 0;
+        return same ? nearest : null;
+    }
+}

@@ -1,0 +1,242 @@
+package io.github.flowablepubsub.reading;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.google.common.base.Throwables;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.flowable.eventregistry.api.FlowableEventInfo;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.pipeline.DefaultInboundEventProcessingPipeline;
+import org.flowable.eventregistry.impl.serialization.StringToJsonDeserializer;
+import org.flowable.eventregistry.model.EventModel;
+import org.jspecify.annotations.Nullable;
+
+/** All reflection over what differs between Flowable 7 with Jackson 2 and Flowable 8 with Jackson 3. */
+public final class FlowableJson {
+
+    /** Expanding a larger exponent would stall whoever calculates with the number. */
+    private static final int MAX_SCALE = 10_000;
+
+    private static final Class<?> NODE =
+            method(StringToJsonDeserializer.class, "deserialize", Object.class).getReturnType();
+    private static final boolean JACKSON_3 = NODE.getName().startsWith("tools.");
+    private static final Object FACTORY = factory();
+    private static final Constructor<?> OBJECT = constructor(nodeType("ObjectNode"), FACTORY.getClass(), Map.class);
+    private static final Constructor<?> ARRAY = constructor(nodeType("ArrayNode"), FACTORY.getClass(), int.class);
+    private static final Method SET = method(nodeType("ObjectNode"), "set", String.class, NODE);
+    private static final Method ADD = method(nodeType("ArrayNode"), "add", NODE);
+    private static final Method AT = method(NODE, "at", String.class);
+    private static final Class<?> MISSING = nodeType("MissingNode");
+    private static final Method NULL = method(nodeType("NullNode"), "getInstance");
+    private static final Method TEXT = method(nodeType(JACKSON_3 ? "StringNode" : "TextNode"), "valueOf", String.class);
+    private static final Method BOOLEAN = method(nodeType("BooleanNode"), "valueOf", boolean.class);
+    private static final Method INT = method(nodeType("IntNode"), "valueOf", int.class);
+    private static final Method LONG = method(nodeType("LongNode"), "valueOf", long.class);
+    private static final Method BIG_INTEGER = method(nodeType("BigIntegerNode"), "valueOf", BigInteger.class);
+    private static final Method DOUBLE = method(nodeType("DoubleNode"), "valueOf", double.class);
+    private static final Method DECIMAL = method(nodeType("DecimalNode"), "valueOf", BigDecimal.class);
+
+    private static final Method EXTRACT = named(DefaultInboundEventProcessingPipeline.class, "extractPayload");
+
+    private FlowableJson() {}
+
+    /** Parses JSON text into the engine's tree without rounding numbers. */
+    public static Object parse(String json) {
+        return new TreeBody(JsonSource.of(json), Limits.NONE).whole();
+    }
+
+    static boolean isNode(Object value) {
+        return NODE.isInstance(value);
+    }
+
+    /** With a small table: large bodies consist of many small objects. */
+    static Object object() {
+        return create(OBJECT, FACTORY, new LinkedHashMap<>(4));
+    }
+
+    static Object array() {
+        return create(ARRAY, FACTORY, 0);
+    }
+
+    /** Adds a member to an object or, without a name, an element to an array. */
+    static void add(Object parent, @Nullable String name, Object child) {
+        if (name == null) {
+            call(ADD, parent, child);
+        } else {
+            call(SET, parent, name, child);
+        }
+    }
+
+    static @Nullable Object at(Object tree, Location location) {
+        JsonPointer pointer = JsonPointer.compile(location.path());
+        if (location.child() != null) {
+            pointer = pointer.appendProperty(location.child());
+        }
+        Object node = call(AT, tree, pointer.toString());
+        return MISSING.isInstance(node) ? null : node;
+    }
+
+    static Object scalar(Kind kind, String text) {
+        return switch (kind) {
+            case NULL -> node(NULL);
+            case BOOLEAN -> node(BOOLEAN, Boolean.valueOf(text));
+            case NUMBER ->
+                text.chars().skip(text.startsWith("-") ? 1 : 0).allMatch(Character::isDigit)
+                        ? integer(text)
+                        : decimal(text);
+            default -> node(TEXT, text);
+        };
+    }
+
+    private static Object integer(String text) {
+        BigInteger number = new BigInteger(text);
+        if (number.bitLength() < Integer.SIZE) {
+            return node(INT, number.intValue());
+        }
+        return number.bitLength() < Long.SIZE ? node(LONG, number.longValue()) : node(BIG_INTEGER, number);
+    }
+
+    /** A double, as in Flowable, where that keeps the digits. */
+    private static Object decimal(String text) {
+        double nearest = Double.parseDouble(text);
+        if (Double.toString(nearest).equals(text)) {
+            return node(DOUBLE, nearest);
+        }
+        String problem = "The exponent of a number in the body is out of range; fix the publisher";
+        try {
+            BigDecimal number = new BigDecimal(text);
+            if (Math.abs((long) number.scale()) > MAX_SCALE) {
+                throw new UnreadableException(problem);
+            }
+            return node(DECIMAL, number);
+        } catch (NumberFormatException e) {
+            throw new UnreadableException(problem, e);
+        }
+    }
+
+    /** Runs the pipeline's extractors. Flowable 8 passes them two more arguments. */
+    public static List<EventPayloadInstance> extract(
+            DefaultInboundEventProcessingPipeline<?> pipeline,
+            EventModel event,
+            FlowableEventInfo<?> message,
+            @Nullable String parentDeploymentId,
+            @Nullable String tenantId) {
+        Object extracted = EXTRACT.getParameterCount() == 2
+                ? call(EXTRACT, pipeline, event, message)
+                : call(EXTRACT, pipeline, event, message, parentDeploymentId, tenantId);
+        if (extracted instanceof Collection<?> fields) {
+            return fields.stream().map(EventPayloadInstance.class::cast).toList();
+        }
+        return List.of();
+    }
+
+    /** The application's JsonPayloadValueTransformer; null when it has none, as always on Flowable 7. */
+    public static @Nullable ValueTransformer transformer(
+            EventRegistryEngineConfiguration registry, @Nullable String parentDeploymentId, @Nullable String tenantId) {
+        Object custom = JACKSON_3 ? call(Flowable8.GET_TRANSFORMER, registry) : null;
+        if (custom == null || custom.getClass() == Flowable8.DEFAULT_TRANSFORMER.getClass()) {
+            return null;
+        }
+        return new ValueTransformer(
+                (field, node) ->
+                        call(Flowable8.TRANSFORM, custom, node, field.getType(), field, parentDeploymentId, tenantId),
+                (field, node) -> call(
+                        Flowable8.TRANSFORM,
+                        Flowable8.DEFAULT_TRANSFORMER,
+                        node,
+                        field.getType(),
+                        field,
+                        parentDeploymentId,
+                        tenantId));
+    }
+
+    /** Never loaded on Flowable 7. */
+    private static final class Flowable8 {
+        static final Method GET_TRANSFORMER =
+                method(EventRegistryEngineConfiguration.class, "getJsonPayloadValueTransformer");
+        static final Method TRANSFORM = named(GET_TRANSFORMER.getReturnType(), "transformValue");
+        static final Object DEFAULT_TRANSFORMER =
+                create(constructor(type("org.flowable.eventregistry.impl.DefaultJsonPayloadValueTransformer")));
+    }
+
+    private static Class<?> nodeType(String name) {
+        return type(NODE.getPackageName() + ".node." + name);
+    }
+
+    private static Class<?> type(String name) {
+        try {
+            return Class.forName(name);
+        } catch (ClassNotFoundException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Method named(Class<?> type, String name) {
+        return Arrays.stream(type.getMethods())
+                .filter(method -> method.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            return type.getMethod(name, parameters);
+        } catch (NoSuchMethodException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Constructor<?> constructor(Class<?> type, Class<?>... parameters) {
+        try {
+            return type.getConstructor(parameters);
+        } catch (NoSuchMethodException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Object factory() {
+        try {
+            return nodeType("JsonNodeFactory").getField("instance").get(null);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Object create(Constructor<?> constructor, Object... arguments) {
+        try {
+            return constructor.newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Object node(Method factory, Object... arguments) {
+        return Objects.requireNonNull(call(factory, null, arguments));
+    }
+
+    private static @Nullable Object call(Method method, @Nullable Object target, @Nullable Object... arguments) {
+        try {
+            return method.invoke(target, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
+        }
+    }
+
+    private static RuntimeException failure(ReflectiveOperationException e) {
+        Throwable cause = e.getCause();
+        if (cause == null) {
+            return new IllegalStateException("This version of Flowable is not supported", e);
+        }
+        Throwables.throwIfUnchecked(cause);
+        return new IllegalStateException(cause);
+    }
+}

@@ -1,0 +1,108 @@
+package io.github.flowablepubsub.reading;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.google.common.base.Utf8;
+import com.google.common.io.ByteSource;
+import com.google.common.io.CharSource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Streams JSON text. Numbers keep their digits, because they are never converted here. */
+record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
+
+    /** Up to this size a copy is cheaper than a decoder with its buffer. */
+    private static final int SMALL_BODY = 8192;
+
+    static JsonSource of(String text) {
+        return new JsonSource(CharSource.wrap(text), JsonSyntax.STANDARD);
+    }
+
+    static JsonSource of(byte[] body, JsonFactory syntax) {
+        if (!Utf8.isWellFormed(body)) {
+            throw new UnreadableException(
+                    "The body is not valid UTF-8 text, which JSON must be; fix the publisher's encoding, or set deserializerType");
+        }
+        int start = ByteOrderMark.length(body);
+        int length = body.length - start;
+        if (length <= SMALL_BODY) {
+            return new JsonSource(CharSource.wrap(new String(body, start, length, StandardCharsets.UTF_8)), syntax);
+        }
+        return new JsonSource(ByteSource.wrap(body).slice(start, length).asCharSource(StandardCharsets.UTF_8), syntax);
+    }
+
+    /** Validates text that a library is about to load whole. */
+    void checkAsTree(Limits limits, int copies) {
+        TreeVisitor counter = new TreeVisitor(limits);
+        accept(counter);
+        limits.checkTreeTokens(copies * counter.tokens());
+    }
+
+    @Override
+    public void accept(TreeVisitor visitor) {
+        accept(null, visitor);
+    }
+
+    /** Streams the text as the value of a member. */
+    void accept(@Nullable String name, TreeVisitor visitor) {
+        try (JsonParser parser = syntax.createParser(text.openStream())) {
+            if (parser.nextToken() == null) { // attributes without a body are legal
+                visitor.begin(name, Kind.OBJECT);
+                visitor.end();
+                return;
+            }
+            stream(parser, name, visitor);
+            if (parser.nextToken() != null) {
+                throw new UnreadableException("The body has more than one JSON value; publish one message for each");
+            }
+        } catch (IOException e) {
+            throw malformed(e);
+        }
+    }
+
+    private static void stream(JsonParser parser, @Nullable String rootName, TreeVisitor visitor) throws IOException {
+        Supplier<String> text = () -> currentText(parser);
+        String name = rootName;
+        do {
+            JsonToken token = parser.currentToken();
+            switch (token) {
+                case START_OBJECT -> visitor.begin(name, Kind.OBJECT);
+                case START_ARRAY -> visitor.begin(name, Kind.ARRAY);
+                case END_OBJECT, END_ARRAY -> visitor.end();
+                case VALUE_STRING -> visitor.scalar(name, Kind.TEXT, text);
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> visitor.scalar(name, Kind.NUMBER, text);
+                case VALUE_TRUE, VALUE_FALSE -> visitor.scalar(name, Kind.BOOLEAN, text);
+                case VALUE_NULL -> visitor.scalar(name, Kind.NULL, text);
+                default -> {}
+            }
+            name = token == JsonToken.FIELD_NAME ? parser.currentName() : null;
+        } while (!parser.getParsingContext().inRoot() && parser.nextToken() != null);
+    }
+
+    private static String currentText(JsonParser parser) {
+        try {
+            return parser.getText();
+        } catch (IOException e) {
+            throw malformed(e);
+        }
+    }
+
+    private static UnreadableException malformed(IOException e) {
+        if (e instanceof StreamConstraintsException) {
+            return new UnreadableException(
+                    "A number or a name in the body is too long for the JSON parser; fix the publisher", e);
+        }
+        JsonLocation at = e instanceof JsonProcessingException json ? json.getLocation() : null;
+        String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+        return new UnreadableException(
+                "The body is not valid JSON" + where
+                        + "; fix the publisher, or set deserializerType to the body's format",
+                e);
+    }
+}

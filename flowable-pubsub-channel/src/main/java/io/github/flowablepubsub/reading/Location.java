@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.reading;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a value is in a body.
+ *
+ * @param path JSON pointer or XPath; empty for the top level
+ * @param child name to look up under the path; null for the value at the path itself
+ */
+public record Location(String path, @Nullable String child) {
+    /** The value at a path. */
+    public static Location at(String path) {
+        return new Location(path, null);
+    }
+}

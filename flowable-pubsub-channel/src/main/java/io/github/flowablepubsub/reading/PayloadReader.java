@@ -1,0 +1,141 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of one event from the attributes and the body of one message. */
+public final class PayloadReader {
+    private final EventModel event;
+    private final Mapping mapping;
+    private final Body body;
+    private final Map<String, String> attributes;
+    private final Map<String, EventPayloadInstance> payload = new HashMap<>();
+
+    public PayloadReader(EventModel event, Mapping mapping, Body body, Map<String, String> attributes) {
+        this.event = event;
+        this.mapping = mapping;
+        this.body = body;
+        this.attributes = attributes;
+    }
+
+    /** Call this first: an attribute takes precedence over the body. */
+    public void readAttributes(Predicate<EventPayload> which) {
+        for (EventPayload field : missing(which)) {
+            String name = mapping.attribute(field, body instanceof RawBody);
+            String text = name == null ? null : attributes.get(name);
+            if (text != null) {
+                put(asHeader(field), FieldTypes.read(event.getKey(), field, Value.ofAttribute(text)));
+            }
+        }
+    }
+
+    /** Deduplication compares header fields as well as the body, to tell a duplicate from a conflict. */
+    private static EventPayload asHeader(EventPayload field) {
+        if (field.isHeader()) {
+            return field;
+        }
+        EventPayload header = EventPayload.header(field.getName(), field.getType());
+        header.setCorrelationParameter(field.isCorrelationParameter());
+        return header;
+    }
+
+    /** Reads those of the fields that have no value yet. */
+    public void readBody(Predicate<EventPayload> which, @Nullable ValueTransformer transformer) {
+        Map<EventPayload, Location> wanted = new LinkedHashMap<>();
+        for (EventPayload field : missing(which)) {
+            Location location = mapping.location(field);
+            if (field.isFullPayload() && !mapping.moves(field)) {
+                put(field, body instanceof RawBody raw && "bytes".equals(field.getType()) ? raw.bytes() : body.whole());
+            } else if (location != null) {
+                wanted.put(field, location);
+            }
+        }
+        if (wanted.isEmpty()) {
+            body.validate();
+            return;
+        }
+        Map<Location, Value> found = body.find(wanted.values());
+        wanted.forEach((field, location) -> {
+            Value value = found.get(location);
+            if (value != null && transformer != null && body instanceof TreeBody) {
+                put(field, transformer.read(event.getKey(), field, value));
+            } else if (value != null) {
+                put(field, FieldTypes.read(event.getKey(), field, value));
+            }
+        });
+    }
+
+    /** Adds what an application's extractor has found. */
+    public void add(EventPayloadInstance field) {
+        payload.put(field.getDefinitionName(), field);
+    }
+
+    private void put(EventPayload field, @Nullable Object value) {
+        add(new EventPayloadInstanceImpl(field, value));
+    }
+
+    /** The fields that were found, in the order of their definition. */
+    public List<EventPayloadInstance> payload() {
+        Map<String, EventPayloadInstance> rest = new LinkedHashMap<>(payload);
+        List<EventPayloadInstance> ordered = new ArrayList<>();
+        for (EventPayload field : event.getPayload()) {
+            EventPayloadInstance found = rest.remove(field.getName());
+            if (found != null) {
+                ordered.add(found);
+            }
+        }
+        ordered.addAll(rest.values());
+        return ordered;
+    }
+
+    /** Those of the fields that were not found so far. */
+    public List<EventPayload> missing(Predicate<EventPayload> which) {
+        return event.getPayload().stream()
+                .filter(field -> !payload.containsKey(field.getName()) && which.test(field))
+                .toList();
+    }
+
+    /**
+     * Explains missing fields where that suggests a wrong mapping: the body has none of its fields, or a correlation parameter
+     * is somewhere else.
+     *
+     * @param expected the fields that the message itself should have
+     * @return cause and fix without values; null when there is nothing to report
+     * @throws UnreadableException when the body has a shape without fields
+     */
+    public @Nullable String diagnose(Predicate<EventPayload> expected) {
+        List<EventPayload> missing = missing(expected);
+        if (missing.isEmpty()) {
+            return null;
+        }
+        List<EventPayload> ofBody =
+                event.getPayload().stream().filter(expected.and(this::isOfBody)).toList();
+        List<EventPayload> byName = ofBody.stream()
+                .filter(field -> !mapping.fields().containsKey(field.getName()))
+                .toList();
+        boolean noneByName = !byName.isEmpty() && missing.containsAll(byName);
+        boolean none = !ofBody.isEmpty() && missing.containsAll(ofBody);
+        if (none || (noneByName && !mapping.root().isEmpty())) {
+            body.requireObject(noneByName ? mapping.root() : "");
+        }
+        List<EventPayload> suspects = missing.stream()
+                .filter(field -> field.isCorrelationParameter() || ((none || noneByName) && ofBody.contains(field)))
+                .toList();
+        boolean noKey =
+                !event.getCorrelationParameters().isEmpty() && missing.containsAll(event.getCorrelationParameters());
+        return new MissingFields(mapping, body, attributes.keySet()).describe(suspects, none || noKey);
+    }
+
+    private boolean isOfBody(EventPayload field) {
+        return mapping.fields().containsKey(field.getName()) ? mapping.location(field) != null : !field.isNotForBody();
+    }
+}

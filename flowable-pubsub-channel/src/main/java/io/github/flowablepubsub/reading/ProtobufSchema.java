@@ -1,0 +1,103 @@
+package io.github.flowablepubsub.reading;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A Protobuf message type. */
+final class ProtobufSchema extends TopicSchema {
+    private final Descriptor type;
+
+    private ProtobufSchema(Descriptor type) {
+        this.type = type;
+    }
+
+    static TopicSchema of(Object descriptor) {
+        if (descriptor instanceof Descriptor type) {
+            return new ProtobufSchema(type);
+        }
+        throw new IllegalArgumentException("The class is not a message; write a nested class as Outer$Message");
+    }
+
+    /** Without a name, the only message of the last file: protoc lists imports first. */
+    static TopicSchema parse(byte[] descriptorSet, @Nullable String messageType) {
+        List<Descriptor> types = new ArrayList<>();
+        for (FileDescriptor file : files(descriptorSet)) {
+            if (messageType == null) {
+                types.clear();
+            }
+            types.addAll(file.getMessageTypes());
+        }
+        List<Descriptor> matches = types.stream()
+                .filter(type -> messageType == null || type.getFullName().equals(messageType))
+                .toList();
+        if (matches.size() != 1) {
+            throw new IllegalArgumentException("Set schema.messageType to one of "
+                    + types.stream().map(Descriptor::getFullName).toList());
+        }
+        return new ProtobufSchema(matches.get(0));
+    }
+
+    private static Collection<FileDescriptor> files(byte[] descriptorSet) {
+        Map<String, FileDescriptor> files = new LinkedHashMap<>();
+        try {
+            for (FileDescriptorProto file :
+                    FileDescriptorSet.parseFrom(descriptorSet).getFileList()) {
+                files.put(
+                        file.getName(),
+                        FileDescriptor.buildFrom(
+                                file,
+                                file.getDependencyList().stream()
+                                        .filter(files::containsKey)
+                                        .map(files::get)
+                                        .toArray(FileDescriptor[]::new)));
+            }
+            return files.values();
+        } catch (InvalidProtocolBufferException | DescriptorValidationException e) {
+            throw new IllegalArgumentException(
+                    "Not a complete descriptor set; create it with protoc --include_imports --descriptor_set_out", e);
+        }
+    }
+
+    @Override
+    public TopicSchema revision(String resource) {
+        return parse(load(resource), type.getFullName());
+    }
+
+    @Override
+    TreeSource binary(byte[] body, Limits limits) {
+        try {
+            ProtobufSize.check(body, type, limits);
+            return new ProtobufSource(DynamicMessage.parseFrom(type, body));
+        } catch (IOException | RuntimeException e) {
+            throw mismatch("Protobuf", e);
+        }
+    }
+
+    /** Unknown names are refused: ignoring them would also read an unknown enum value as the default one. */
+    @Override
+    TreeSource json(JsonSource body, Limits limits) {
+        body.checkAsTree(limits, 3); // the library holds a Gson tree, builders and the message at once
+
+        try (Reader text = body.text().openStream()) {
+            DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+            JsonFormat.parser().merge(text, message);
+            return new ProtobufSource(message.build());
+        } catch (IOException | RuntimeException e) {
+            throw mismatch("Protobuf", e);
+        }
+    }
+}

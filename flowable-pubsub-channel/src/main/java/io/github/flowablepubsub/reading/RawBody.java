@@ -1,0 +1,21 @@
+package io.github.flowablepubsub.reading;
+
+/** A body that is not parsed. */
+final class RawBody extends Body {
+    private final byte[] body;
+    private final Limits limits;
+
+    RawBody(byte[] body, Limits limits) {
+        this.body = body;
+        this.limits = limits;
+    }
+
+    byte[] bytes() {
+        return Gzip.inflate(body, limits);
+    }
+
+    @Override
+    public Object whole() {
+        return Decoder.textOrBytes(bytes());
+    }
+}

@@ -1,0 +1,113 @@
+package io.github.flowablepubsub.reading;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the values at several JSON pointers in one pass, and keeps nothing else. */
+final class Selection extends TreeVisitor {
+
+    /** A segment of the wanted pointers, and what was found there. */
+    static final class Slot {
+        private final Map<String, Slot> children = new HashMap<>();
+        private int nextIndex;
+
+        @Nullable
+        Kind kind;
+
+        @Nullable
+        String text;
+
+        long firstToken;
+        long lastToken;
+
+        private void clear() {
+            kind = null;
+            text = null;
+            nextIndex = 0;
+            children.values().forEach(Slot::clear);
+        }
+    }
+
+    private final TreeSource source;
+    private final Slot root = new Slot();
+    private final Deque<List<Slot>> open = new ArrayDeque<>();
+    private int skippedDepth;
+
+    Selection(TreeSource source, Limits limits) {
+        super(limits);
+        this.source = source;
+    }
+
+    /** The slot that the pass will fill for this location. */
+    Slot want(Location location) {
+        Slot slot = root;
+        for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
+            slot = slot.children.computeIfAbsent(rest.getMatchingProperty(), name -> new Slot());
+        }
+        String child = location.child();
+        return child == null ? slot : slot.children.computeIfAbsent(child, name -> new Slot());
+    }
+
+    @Override
+    void onBegin(@Nullable String name, Kind kind) {
+        List<Slot> slots = enter(name, kind);
+        if (slots.isEmpty()) {
+            skippedDepth++;
+        } else {
+            open.push(slots);
+        }
+    }
+
+    @Override
+    void onEnd() {
+        if (skippedDepth > 0) {
+            skippedDepth--;
+        } else {
+            open.pop().forEach(slot -> slot.lastToken = tokens());
+        }
+    }
+
+    @Override
+    void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
+        if (skippedDepth == 0) {
+            enter(name, kind).forEach(slot -> slot.text = text.get());
+        }
+    }
+
+    private List<Slot> enter(@Nullable String name, Kind kind) {
+        if (skippedDepth > 0) {
+            return List.of();
+        }
+        List<Slot> slots = open.isEmpty() ? List.of(root) : children(name);
+        for (Slot slot : slots) {
+            slot.clear(); // of duplicate names the last one counts, as in Flowable
+            slot.kind = kind;
+            slot.firstToken = tokens();
+        }
+        return slots;
+    }
+
+    /** More than one where pointers spell a member both by its name and by its alias. */
+    private List<Slot> children(@Nullable String name) {
+        List<Slot> slots = new ArrayList<>();
+        for (Slot parent : open.element()) {
+            String key = name == null ? Integer.toString(parent.nextIndex++) : name;
+            Slot named = parent.children.get(key);
+            Slot aliased = parent.children.get(source.alias(key));
+            if (named != null) {
+                slots.add(named);
+            }
+            if (aliased != null && aliased != named && aliased.kind == null) {
+                slots.add(aliased);
+            }
+        }
+        return slots;
+    }
+}

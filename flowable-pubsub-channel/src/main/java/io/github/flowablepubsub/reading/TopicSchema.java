@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.reading;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.util.ReflectUtil;
+import org.jspecify.annotations.Nullable;
+
+/** One revision of the schema of a topic. Loading one throws {@link IllegalArgumentException} with cause and fix. */
+public abstract class TopicSchema {
+    TopicSchema() {}
+
+    /** From an {@code .avsc} file. */
+    public static TopicSchema avro(String resource) {
+        requireAvro();
+        return AvroSchema.parse(load(resource));
+    }
+
+    /** From a class that Avro has generated. */
+    public static TopicSchema avroClass(String name) {
+        requireAvro();
+        return AvroSchema.of(generated(name, "getClassSchema"));
+    }
+
+    /** From a descriptor set. */
+    public static TopicSchema protobuf(String resource, @Nullable String messageType) {
+        return ProtobufSchema.parse(load(resource), messageType);
+    }
+
+    /** From a class that protoc has generated. */
+    public static TopicSchema protobufClass(String name) {
+        return ProtobufSchema.of(generated(name, "getDescriptor"));
+    }
+
+    /** Loads another revision, whose messages are to be read in place of this one's. */
+    public abstract TopicSchema revision(String resource);
+
+    abstract TreeSource binary(byte[] body, Limits limits);
+
+    abstract TreeSource json(JsonSource body, Limits limits);
+
+    static UnreadableException mismatch(String format, Exception cause) {
+        if (cause instanceof UnreadableException unreadable) {
+            return unreadable;
+        }
+        return new UnreadableException(
+                "The body does not match the channel's " + format
+                        + " schema; check schema.revisions and schema.encoding",
+                cause);
+    }
+
+    static byte[] load(String resource) {
+        try (InputStream in = open(resource)) {
+            if (in == null) {
+                throw new IllegalArgumentException(resource + " is not on the class path; write file:PATH for a file");
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(resource + " can't be read: " + e, e);
+        }
+    }
+
+    private static @Nullable InputStream open(String resource) throws IOException {
+        if (resource.startsWith("file:")) {
+            return Files.newInputStream(Path.of(resource.substring("file:".length())));
+        }
+        return ReflectUtil.getResourceAsStream(resource.replaceFirst("^(classpath:)?/?", ""));
+    }
+
+    private static Object generated(String className, String accessor) {
+        try {
+            return ReflectUtil.loadClass(className).getMethod(accessor).invoke(null);
+        } catch (ReflectiveOperationException | FlowableException e) {
+            throw new IllegalArgumentException(className + " is not a generated class on the class path", e);
+        }
+    }
+
+    private static void requireAvro() {
+        try {
+            Class.forName("org.apache.avro.Schema");
+        } catch (ClassNotFoundException e) {
+            throw new IllegalArgumentException(
+                    "Avro is not on the class path; add the dependency org.apache.avro:avro", e);
+        }
+    }
+}

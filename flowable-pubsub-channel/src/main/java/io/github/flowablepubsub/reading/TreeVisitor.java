@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One pass over a {@link TreeSource}. It counts tokens and enforces the limits. Array elements and the root have no name. */
+class TreeVisitor {
+    private final Limits limits;
+    private int depth;
+    private long tokens;
+
+    TreeVisitor(Limits limits) {
+        this.limits = limits;
+    }
+
+    final void begin(@Nullable String name, Kind kind) {
+        count(name);
+        limits.checkDepth(++depth);
+        onBegin(name, kind);
+    }
+
+    final void end() {
+        count(null);
+        depth--;
+        onEnd();
+    }
+
+    /** The text is only decoded on demand, and only during this call. */
+    final void scalar(@Nullable String name, Kind kind, Supplier<String> text) {
+        count(name);
+        onScalar(name, kind, text);
+    }
+
+    /** NaN and the infinities are text, because JSON has no such numbers. */
+    final void number(@Nullable String name, Number number) {
+        scalar(name, Double.isFinite(number.doubleValue()) ? Kind.NUMBER : Kind.TEXT, number::toString);
+    }
+
+    /** Tokens so far, which identifies a position across passes. */
+    final long tokens() {
+        return tokens;
+    }
+
+    private void count(@Nullable String name) {
+        tokens += name == null ? 1 : 2;
+        limits.checkTokens(tokens);
+    }
+
+    void onBegin(@Nullable String name, Kind kind) {}
+
+    void onEnd() {}
+
+    void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {}
+}

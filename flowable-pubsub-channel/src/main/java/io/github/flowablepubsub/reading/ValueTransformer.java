@@ -1,0 +1,41 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.Objects;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the application's JsonPayloadValueTransformer. */
+public final class ValueTransformer {
+    @FunctionalInterface
+    interface Conversion {
+        @Nullable
+        Object apply(EventPayload field, Object node);
+    }
+
+    private final Conversion custom;
+    private final Conversion stock;
+
+    ValueTransformer(Conversion custom, Conversion stock) {
+        this.custom = custom;
+        this.stock = stock;
+    }
+
+    /** Most transformers leave some types to Flowable's default, which reads a wrong number as 0. Those are read exactly. */
+    @Nullable
+    Object read(String eventKey, EventPayload field, Value value) {
+        Object node = value.json().get();
+        if (!FlowableJson.isNode(node)) {
+            return FieldTypes.read(eventKey, field, value);
+        }
+        Object result = custom.apply(field, node);
+        return isStockResult(field, node, result) ? FieldTypes.read(eventKey, field, value) : result;
+    }
+
+    private boolean isStockResult(EventPayload field, Object node, @Nullable Object result) {
+        try {
+            return FieldTypes.isStandard(field.getType()) && Objects.equals(result, stock.apply(field, node));
+        } catch (RuntimeException stockHasNoResult) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.xml.xpath.XPathExpression;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
+import org.w3c.dom.Node;
+import org.xml.sax.Attributes;
+import org.xml.sax.ext.DefaultHandler2;
+
+/** An XML body. */
+final class XmlBody extends Body {
+    private final @Nullable XmlParser parser;
+    private @Nullable Document whole;
+    private boolean valid;
+
+    XmlBody(XmlParser parser) {
+        this.parser = parser;
+    }
+
+    XmlBody(Document whole) {
+        this.parser = null;
+        this.whole = whole;
+    }
+
+    @Override
+    public Document whole() {
+        if (whole == null) {
+            whole = Objects.requireNonNull(parser).whole();
+        }
+        return whole;
+    }
+
+    @Override
+    public void validate() {
+        if (!valid) {
+            find(List.of());
+        }
+    }
+
+    /** Of several matches the first one counts, as with Flowable's detectors. */
+    @Override
+    public @Nullable String text(Location location) {
+        List<Node> nodes = select(documentFor(List.of(location)), location.path());
+        return nodes.isEmpty() ? null : nodes.get(0).getTextContent();
+    }
+
+    @Override
+    Map<Location, Value> find(Collection<Location> locations) {
+        Document document = documentFor(locations);
+        valid = true;
+        Map<Location, Value> found = new HashMap<>();
+        for (Location location : locations) {
+            List<Node> nodes = select(document, location.path());
+            String child = location.child();
+            if (child != null && nodes.size() > 1) {
+                throw new UnreadableException(
+                        "mapping.root " + location.path() + " matches several elements; make it select one");
+            } else if (child != null && !nodes.isEmpty()) {
+                nodes = XmlPath.step(nodes.get(0), child);
+            }
+            if (!nodes.isEmpty()) {
+                found.put(location, XmlValues.of(nodes, location));
+            }
+        }
+        return found;
+    }
+
+    private Document documentFor(Collection<Location> locations) {
+        if (whole != null) {
+            return whole;
+        }
+        List<XmlPath> paths = new ArrayList<>();
+        for (Location location : locations) {
+            XmlPath path = XmlPath.parse(location.path());
+            if (path == null) {
+                return whole();
+            }
+            paths.add(path.child(location.child()));
+        }
+        return Objects.requireNonNull(parser).excerpt(paths);
+    }
+
+    private static List<Node> select(Document document, String expression) {
+        XmlPath simple = XmlPath.parse(expression);
+        if (simple != null) {
+            return simple.select(document);
+        }
+        try {
+            XPathExpression xpath = XPathFactory.newDefaultInstance().newXPath().compile(expression);
+            if (xpath.evaluateExpression(document).value() instanceof XPathNodes matches) {
+                List<Node> nodes = new ArrayList<>();
+                matches.forEach(node -> nodes.add(node instanceof Document ? document.getDocumentElement() : node));
+                return nodes;
+            }
+            return List.of(document.createTextNode(xpath.evaluate(document)));
+        } catch (XPathExpressionException e) {
+            throw new UnreadableException("XPath " + expression + " can't be evaluated; fix it in the channel file", e);
+        }
+    }
+
+    @Override
+    void search(FieldSearch search) {
+        if (parser == null) {
+            return;
+        }
+        search.enter(null);
+        parser.scan(new DefaultHandler2() {
+            @Override
+            public void startElement(String uri, String localName, String name, Attributes attributes) {
+                search.enter(XmlPath.localName(name));
+                for (int i = 0; i < attributes.getLength(); i++) {
+                    search.enter("@" + XmlPath.localName(attributes.getQName(i)));
+                    search.leave();
+                }
+            }
+
+            @Override
+            public void endElement(String uri, String localName, String name) {
+                search.leave();
+            }
+        });
+    }
+}

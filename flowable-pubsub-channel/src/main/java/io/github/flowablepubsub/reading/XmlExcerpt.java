@@ -1,0 +1,138 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.Node;
+import org.xml.sax.Attributes;
+import org.xml.sax.ext.DefaultHandler2;
+
+/** One pass over XML that enforces the limits and copies only the elements that some paths need. */
+final class XmlExcerpt extends DefaultHandler2 {
+
+    /** The parser keeps each distinct name, even those of skipped elements. */
+    private static final int MAX_NAMES = 100_000;
+
+    private final List<XmlPath> paths;
+    private final Limits limits;
+    private final List<String> ancestors = new ArrayList<>();
+    private final Set<String> names = new HashSet<>();
+    private final StringBuilder text = new StringBuilder();
+    private final @Nullable Document document;
+    private @Nullable Node current;
+    private int skippedDepth;
+    private boolean inText;
+    private boolean keepsText;
+    private long tokens;
+    private long keptTokens;
+
+    /**
+     * @param document receives the excerpt; null to count only
+     */
+    XmlExcerpt(List<XmlPath> paths, Limits limits, @Nullable Document document) {
+        this.paths = paths;
+        this.limits = limits;
+        this.document = document;
+        this.current = document;
+    }
+
+    @Override
+    public void startElement(String uri, String localName, String name, Attributes attributes) {
+        endText();
+        ancestors.add(name);
+        limits.checkDepth(ancestors.size());
+        if (skippedDepth > 0 || paths.stream().noneMatch(path -> path.needs(ancestors))) {
+            skippedDepth++;
+        }
+        count(2 + 3 * attributes.getLength(), skippedDepth == 0);
+        countName(name);
+        for (int i = 0; i < attributes.getLength(); i++) {
+            countName(attributes.getQName(i));
+        }
+        if (skippedDepth == 0 && document != null) {
+            Element element = document.createElement(name);
+            for (int i = 0; i < attributes.getLength(); i++) {
+                element.setAttribute(attributes.getQName(i), attributes.getValue(i));
+            }
+            current = Objects.requireNonNull(current).appendChild(element);
+        }
+    }
+
+    @Override
+    public void endElement(String uri, String localName, String name) {
+        endText();
+        ancestors.remove(ancestors.size() - 1);
+        if (skippedDepth > 0) {
+            skippedDepth--;
+        } else if (current != null) {
+            current = current.getParentNode();
+        }
+    }
+
+    @Override
+    public void characters(char[] characters, int start, int length) {
+        if (!inText) {
+            inText = true;
+            keepsText = inTarget();
+            count(1, keepsText);
+        }
+        if (keepsText && document != null) {
+            text.append(characters, start, length);
+        }
+    }
+
+    @Override
+    public void comment(char[] characters, int start, int length) {
+        countOtherNode();
+    }
+
+    @Override
+    public void startCDATA() {
+        countOtherNode();
+    }
+
+    @Override
+    public void processingInstruction(String target, String data) {
+        countName(target);
+        countOtherNode();
+    }
+
+    /** In a whole document it is a node, and splits a text in two. */
+    private void countOtherNode() {
+        count(2, inTarget());
+    }
+
+    private boolean inTarget() {
+        return skippedDepth == 0
+                && paths.stream().anyMatch(path -> path.steps().size() <= ancestors.size() && path.needs(ancestors));
+    }
+
+    private void endText() {
+        if (document != null && !text.isEmpty()) {
+            Objects.requireNonNull(current).appendChild(document.createTextNode(text.toString()));
+            text.setLength(0);
+        }
+        inText = false;
+    }
+
+    private void count(int more, boolean kept) {
+        tokens += more;
+        limits.checkTokens(tokens);
+        if (kept) {
+            keptTokens += more;
+            limits.checkTreeTokens(keptTokens);
+        }
+    }
+
+    private void countName(String name) {
+        if (names.add(name) && names.size() > MAX_NAMES) {
+            throw new UnreadableException(
+                    "The body has more than " + MAX_NAMES + " distinct XML names; fix the publisher");
+        }
+    }
+}

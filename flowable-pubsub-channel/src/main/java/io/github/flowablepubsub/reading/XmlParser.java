@@ -1,0 +1,115 @@
+package io.github.flowablepubsub.reading;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.xml.XMLConstants;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParser;
+import javax.xml.parsers.SAXParserFactory;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
+import org.xml.sax.SAXException;
+import org.xml.sax.SAXParseException;
+import org.xml.sax.ext.DefaultHandler2;
+
+/**
+ * Parses XML that strangers have written with the JDK's own parser. Flowable 7.2 reads the files and calls the hosts that a message
+ * names; without document types XML can name none, nor grow.
+ */
+final class XmlParser {
+    private static final String NO_DOCTYPE = "http://apache.org/xml/features/disallow-doctype-decl";
+
+    /** Switched off in favour of {@link Limits}; its default differs between JDKs. */
+    private static final String JDK_MAX_DEPTH = "http://www.oracle.com/xml/jaxp/properties/maxElementDepth";
+
+    private static final Pattern DECLARES_UTF_16 = Pattern.compile("(?i)<\\?xml[^>]*encoding\\s*=\\s*[\"']utf-16");
+    private static final int MAX_DECLARATION = 200;
+
+    private final byte[] body;
+    private final Limits limits;
+
+    XmlParser(byte[] body, Limits limits) {
+        this.body = body;
+        this.limits = limits;
+    }
+
+    /** A document with the targets of these paths and their ancestors. */
+    Document excerpt(List<XmlPath> paths) {
+        if (body.length > limits.maxTreeTokens()) {
+            scan(new XmlExcerpt(paths, limits, null)); // so that a body past the limit allocates nothing
+        }
+        Document document = builder().newDocument();
+        document.setStrictErrorChecking(false); // the parser has checked the names
+        scan(new XmlExcerpt(paths, limits, document));
+        return document;
+    }
+
+    Document whole() {
+        scan(new XmlExcerpt(List.of(new XmlPath(List.of())), limits, null));
+        try {
+            return builder().parse(input());
+        } catch (IOException | SAXException e) {
+            throw malformed(e);
+        }
+    }
+
+    void scan(DefaultHandler2 handler) {
+        try {
+            SAXParserFactory factory = SAXParserFactory.newDefaultInstance();
+            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+            SAXParser parser = factory.newSAXParser();
+            parser.getXMLReader().setFeature(NO_DOCTYPE, true);
+            parser.setProperty(JDK_MAX_DEPTH, "0");
+            parser.setProperty("http://xml.org/sax/properties/lexical-handler", handler);
+            parser.parse(input(), handler);
+        } catch (IOException | SAXException e) {
+            throw malformed(e);
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static DocumentBuilder builder() {
+        try {
+            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
+            factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+            factory.setFeature(NO_DOCTYPE, true);
+            factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
+            factory.setAttribute(JDK_MAX_DEPTH, "0");
+            DocumentBuilder builder = factory.newDocumentBuilder();
+            builder.setErrorHandler(new DefaultHandler2()); // the default one prints
+            return builder;
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** .NET declares UTF-16 for text that is then sent as UTF-8. A declaration that is legible in ASCII can't be UTF-16. */
+    private InputSource input() {
+        int start = ByteOrderMark.length(body);
+        int length = body.length - start;
+        InputStream bytes = new ByteArrayInputStream(body, start, length);
+        String head = new String(body, start, Math.min(length, MAX_DECLARATION), StandardCharsets.ISO_8859_1);
+        if (start > 0 || DECLARES_UTF_16.matcher(head).lookingAt()) {
+            return new InputSource(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()));
+        }
+        return new InputSource(bytes);
+    }
+
+    private static UnreadableException malformed(Exception e) {
+        String where = e instanceof SAXParseException at
+                ? " at line " + at.getLineNumber() + ", column " + at.getColumnNumber()
+                : "";
+        return new UnreadableException(
+                "The body can't be read as XML" + where
+                        + "; publish well-formed XML in its declared encoding, without a document type",
+                e);
+    }
+}

@@ -1,0 +1,97 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.NamedNodeMap;
+import org.w3c.dom.Node;
+
+/** An XPath of child steps alone, such as {@code /order/head/@id}. It can be matched while streaming. Prefixes are ignored. */
+record XmlPath(List<String> steps) {
+    private static final String NAME = "(?:[\\p{L}_][\\p{L}\\p{N}_.-]*+:)?[\\p{L}_][\\p{L}\\p{N}_.-]*+";
+    private static final Pattern SIMPLE = Pattern.compile("(?:/(?:\\*|" + NAME + "))++(?:/@" + NAME + ")?");
+
+    /** Null when the expression needs an XPath engine, and with it the whole document. */
+    static @Nullable XmlPath parse(String expression) {
+        if (expression.isEmpty()) {
+            return new XmlPath(List.of("*"));
+        }
+        return SIMPLE.matcher(expression).matches()
+                ? new XmlPath(List.of(expression.substring(1).split("/")))
+                : null;
+    }
+
+    XmlPath child(@Nullable String name) {
+        return name == null
+                ? this
+                : new XmlPath(Stream.concat(steps.stream(), Stream.of(name)).toList());
+    }
+
+    /** Whether the element with these ancestors is on this path, or within its target. */
+    boolean needs(List<String> names) {
+        for (int i = 0; i < Math.min(names.size(), steps.size()); i++) {
+            if (!matches(steps.get(i), names.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    List<Node> select(Document document) {
+        List<Node> nodes = List.of(document);
+        for (String step : steps) {
+            nodes = nodes.stream().flatMap(node -> step(node, step).stream()).toList();
+        }
+        return nodes;
+    }
+
+    /** The children or attributes of this name. Where some have exactly the step's prefix, only those. */
+    static List<Node> step(Node parent, String step) {
+        boolean attribute = step.startsWith("@");
+        String name = attribute ? step.substring(1) : step;
+        List<Node> candidates = attribute ? attributes(parent) : children(parent);
+        List<Node> exact = candidates.stream()
+                .filter(node -> node.getNodeName().equals(name))
+                .toList();
+        return exact.isEmpty()
+                ? candidates.stream()
+                        .filter(node -> matches(name, node.getNodeName()))
+                        .toList()
+                : exact;
+    }
+
+    static List<Node> children(Node parent) {
+        List<Node> elements = new ArrayList<>();
+        for (Node child = parent.getFirstChild(); child != null; child = child.getNextSibling()) {
+            if (child instanceof Element) {
+                elements.add(child);
+            }
+        }
+        return elements;
+    }
+
+    /** Without namespace declarations. */
+    static List<Node> attributes(Node element) {
+        if (!element.hasAttributes()) {
+            return List.of();
+        }
+        NamedNodeMap all = element.getAttributes();
+        return IntStream.range(0, all.getLength())
+                .mapToObj(all::item)
+                .filter(node -> !(node.getNodeName() + ":").startsWith("xmlns:"))
+                .toList();
+    }
+
+    static String localName(String name) {
+        return name.substring(name.indexOf(':') + 1);
+    }
+
+    private static boolean matches(String step, String name) {
+        return step.equals("*") || localName(step).equals(localName(name));
+    }
+}

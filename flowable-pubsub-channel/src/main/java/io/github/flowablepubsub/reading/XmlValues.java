@@ -1,0 +1,102 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.w3c.dom.Node;
+import org.w3c.dom.Text;
+
+/** Converts XML nodes to field values. */
+final class XmlValues {
+    private XmlValues() {}
+
+    /** The value of the nodes, at least one, that were found at a location. */
+    static Value of(List<Node> nodes, Location location) {
+        String where = Objects.requireNonNullElse(location.child(), location.path());
+        Value first = of(nodes.get(0), where);
+        if (nodes.size() == 1) {
+            return first;
+        }
+        // Flowable takes the first top-level element of exactly the field's name. Other repetitions are ambiguous.
+        if (location.path().isEmpty()
+                && nodes.get(0).getNodeName().equals(location.child())
+                && first.kind() != Kind.NULL) {
+            return new Value(first.kind(), first.text(), () -> json(nodes, where));
+        }
+        return new Value(Kind.ELEMENTS, null, () -> json(nodes, where));
+    }
+
+    private static Value of(Node node, String where) {
+        Supplier<Object> structure = () -> json(node, where);
+        if (isNil(node)) {
+            return new Value(Kind.NULL, null, structure);
+        } else if (XmlPath.children(node).isEmpty()) {
+            String text = node instanceof Text part ? part.getWholeText() : node.getTextContent();
+            boolean onlyAttributes = text.isBlank() && !XmlPath.attributes(node).isEmpty();
+            return new Value(Kind.XML_TEXT, text, onlyAttributes ? structure : () -> text);
+        }
+        return new Value(Kind.ELEMENTS, isOneText(node) ? node.getTextContent() : null, structure);
+    }
+
+    /** Text with markup in it is one text. The values of sibling elements are not. */
+    private static boolean isOneText(Node node) {
+        List<Node> children = XmlPath.children(node);
+        return children.isEmpty() || hasOwnText(node) || (children.size() == 1 && isOneText(children.get(0)));
+    }
+
+    private static boolean hasOwnText(Node node) {
+        for (Node child = node.getFirstChild(); child != null; child = child.getNextSibling()) {
+            if (child instanceof Text text && !text.getData().isBlank()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isNil(Node node) {
+        return !node.hasChildNodes()
+                && XmlPath.attributes(node).stream()
+                        .anyMatch(attribute -> attribute.getNodeName().endsWith(":nil")
+                                && attribute.getNodeValue().matches("true|1"));
+    }
+
+    private static Object json(List<Node> nodes, String where) {
+        if (nodes.size() == 1) {
+            return json(nodes.get(0), where);
+        }
+        Object array = FlowableJson.array();
+        for (Node node : nodes) {
+            FlowableJson.add(array, null, json(node, where));
+        }
+        return array;
+    }
+
+    private static Object json(Node node, String where) {
+        List<Node> children = XmlPath.children(node);
+        List<Node> attributes = XmlPath.attributes(node);
+        if (isNil(node)) {
+            return FlowableJson.scalar(Kind.NULL, "null");
+        } else if (children.isEmpty() && attributes.isEmpty()) {
+            return FlowableJson.scalar(Kind.TEXT, node.getTextContent());
+        } else if (!children.isEmpty() && hasOwnText(node)) {
+            throw new UnreadableException("The XML at " + where
+                    + " mixes text and elements, which JSON can't represent; declare the field as string");
+        }
+        Map<String, List<Node>> members = new LinkedHashMap<>();
+        attributes.forEach(attribute -> group(members, "@" + XmlPath.localName(attribute.getNodeName()), attribute));
+        children.forEach(child -> group(members, XmlPath.localName(child.getNodeName()), child));
+        Object object = FlowableJson.object();
+        members.forEach((name, nodes) -> FlowableJson.add(object, name, json(nodes, where)));
+        if (hasOwnText(node)) {
+            FlowableJson.add(object, "#text", FlowableJson.scalar(Kind.TEXT, node.getTextContent()));
+        }
+        return object;
+    }
+
+    private static void group(Map<String, List<Node>> members, String name, Node node) {
+        members.computeIfAbsent(name, unused -> new ArrayList<>()).add(node);
+    }
+}
