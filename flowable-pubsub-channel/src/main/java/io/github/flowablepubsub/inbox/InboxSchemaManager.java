@@ -1,13 +1,17 @@
 package io.github.flowablepubsub.inbox;
 
+import com.google.common.base.Splitter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.Set;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
@@ -26,10 +30,13 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     static final int REVISION = 1;
 
     private static final String COMPONENT = "pubsub";
-    private static final String REVISE = "revise";
+    private static final String UPGRADE = "upgrade";
     private static final String VERSION_PROPERTY = "pubsub.schema.version";
     private static final String REVISION_PROPERTY = "pubsub.schema.revision";
     private static final String TABLE = "FLW_PUBSUB_INBOX";
+
+    /** MySQL has no "if exists" here: duplicate column, duplicate index, and nothing to drop. */
+    private static final Set<Integer> MYSQL_ALREADY_APPLIED = Set.of(1060, 1061, 1091);
 
     private final AbstractEngineConfiguration engine;
 
@@ -52,33 +59,41 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     @Override
     public void schemaCheckVersion() {
         int found = version();
-        if (found < VERSION) {
+        List<String> missing = missingScripts(found);
+        if (!missing.isEmpty()) {
             throw new FlowableException("The Pub/Sub channel's tables (" + TABLE + ") "
                     + (found == 0 ? "are missing" : "have schema version " + found) + ", this jar needs version "
-                    + VERSION
-                    + ", and database-schema-update is false. Run the script " + script(found)
-                    + " from the flowable-pubsub-channel jar" + (found > 0 ? " and those after it" : "")
-                    + ", or set database-schema-update to true.");
-        }
-        List<String> missing = missingRevisions();
-        if (!missing.isEmpty()) {
-            throw new FlowableException("The Pub/Sub channel's tables need schema revision " + REVISION
+                    + VERSION + " with revision " + REVISION
                     + ", and database-schema-update is false. Run " + String.join(", then ", missing)
                     + " from the flowable-pubsub-channel jar, or set database-schema-update to true.");
         }
     }
 
-    /** The scripts that have yet to run, in order. Empty if a newer jar has added revisions. */
-    private List<String> missingRevisions() {
+    /** The scripts that have yet to run, in order. Empty also if a newer jar has added revisions. */
+    private List<String> missingScripts(int version) {
+        if (version == 0) {
+            return List.of(script("create", "create"));
+        }
+        List<String> scripts = new ArrayList<>();
+        if (version == 2) {
+            scripts.add(script(UPGRADE, "indexes.2"));
+        }
+        for (int from = version; from < VERSION; from++) {
+            scripts.add(script(UPGRADE, "upgradestep." + from + ".to." + (from + 1)));
+        }
+        for (int revision = revision() + 1; revision <= REVISION; revision++) {
+            scripts.add(script(UPGRADE, "revision." + revision));
+        }
+        return scripts;
+    }
+
+    private int revision() {
         String found = Objects.requireNonNullElse(getProperty(REVISION_PROPERTY), "0");
         if (!found.matches("[0-9]{1,9}")) {
             throw new FlowableException("Property " + REVISION_PROPERTY + " in ACT_GE_PROPERTY is " + found
                     + " instead of a number. Set it to the number of the last revision script that ran.");
         }
-        String database = getDatabaseConfiguration().getDatabaseType();
-        return IntStream.rangeClosed(Integer.parseInt(found) + 1, REVISION)
-                .mapToObj(revision -> getResourceForDbOperation("upgrade", "revision." + revision, COMPONENT, database))
-                .toList();
+        return Integer.parseInt(found);
     }
 
     /** Reads the version of the tables; 0 when there are none. Refuses one that this jar does not know. */
@@ -99,12 +114,9 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         return Integer.parseInt(found);
     }
 
-    /** The script from this version to the next one; from 0 the one that creates the tables. */
-    private String script(int from) {
-        String operation = from == 0 ? "create" : "upgrade";
-        String step = from == 0 ? "create" : "upgradestep." + from + ".to." + (from + 1);
+    private String script(String directory, String step) {
         return getResourceForDbOperation(
-                operation, step, COMPONENT, getDatabaseConfiguration().getDatabaseType());
+                directory, step, COMPONENT, getDatabaseConfiguration().getDatabaseType());
     }
 
     @Override
@@ -121,14 +133,8 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
 
     private void createOrUpgrade() {
         int found = version();
-        if (found == 0) {
-            executeMandatorySchemaResource("create", COMPONENT);
-        }
-        for (int from = found; from > 0 && from < VERSION; from++) {
-            executeSchemaResource("upgrade", COMPONENT, script(from), false);
-        }
-        for (String script : missingRevisions()) {
-            executeSchemaResource(REVISE, COMPONENT, script, false);
+        for (String script : missingScripts(found)) {
+            executeSchemaResource(found == 0 ? "create" : UPGRADE, COMPONENT, script, false);
         }
     }
 
@@ -163,14 +169,34 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
             } else {
                 sql = sql.replaceAll("index (if (?:not )?exists )?FLW_PUBSUB_", "index $1" + prefix + "FLW_PUBSUB_");
             }
-            // Flowable continues a script after a failure, which would record a revision that is incomplete.
-            List<String> parts = operation.equals(REVISE) ? List.of(sql.split("(?<=;)\\R")) : List.of(sql);
-            for (String part : parts) {
-                InputStream prefixed = new ByteArrayInputStream(part.getBytes(StandardCharsets.UTF_8));
+            if (operation.equals(UPGRADE)) {
+                upgrade(resourceName, sql);
+            } else {
+                InputStream prefixed = new ByteArrayInputStream(sql.getBytes(StandardCharsets.UTF_8));
                 super.executeSchemaResource(operation, component, resourceName, prefixed);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Can't read " + resourceName + " from the jar", e);
+        }
+    }
+
+    /** Stops at the first failure. Flowable would continue, and so record a step that is incomplete. */
+    private void upgrade(String resourceName, String script) {
+        logger.info("Upgrading the Pub/Sub channel's tables with {}", resourceName);
+        for (String sql : Splitter.on(';').trimResults().omitEmptyStrings().split(script.replaceAll("(?m)^--.*", ""))) {
+            try (Statement statement =
+                    getDatabaseConfiguration().getConnection().createStatement()) {
+                statement.execute(sql);
+            } catch (SQLException e) {
+                boolean mysql = getDatabaseConfiguration().getDatabaseType().equals("mysql");
+                if (!mysql || !MYSQL_ALREADY_APPLIED.contains(e.getErrorCode())) {
+                    throw new FlowableException(
+                            "Can't upgrade the Pub/Sub channel's tables. Fix the cause and start again. This statement of "
+                                    + resourceName + " failed: " + sql,
+                            e);
+                }
+                logger.info("Already applied: {}", sql);
+            }
         }
     }
 }
