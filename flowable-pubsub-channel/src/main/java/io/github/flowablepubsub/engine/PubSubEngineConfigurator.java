@@ -108,6 +108,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         if (!isFirst(engine)) {
             return;
         }
+        if (enabled) {
+            MinimumFlowable.check();
+        }
         EventRegistryEngineConfigurator configurator = first(engine, EventRegistryEngineConfigurator.class);
         if (configurator != null) {
             if (configurator.getEventEngineConfiguration() == null) {
