@@ -1,0 +1,181 @@
+package io.github.flowablepubsub.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Ticker;
+import io.github.flowablepubsub.crash.LogLines;
+import io.github.flowablepubsub.inbox.ArchiveHook;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.FinishedMessage;
+import io.github.flowablepubsub.inbox.InboxBench;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ArchiveHookTest {
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Map<TestDatabase, InboxBench> benches = new HashMap<>();
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicInteger calls = new AtomicInteger();
+    private Predicate<String> failsFor = id -> false;
+    private InboxBench bench;
+    private ChannelId channel;
+
+    @AfterAll
+    static void stop() {
+        benches.values().forEach(InboxBench::close);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"H2", "POSTGRES", "MARIADB"})
+    void aFailingMessageKeepsItsBody_andEveryMessageIsArchivedOnce(TestDatabase kind) {
+        finished(kind, 3);
+        Retention retention = retention(this::archive);
+        failsFor = "m1"::equals;
+        try (LogLines log = new LogLines()) {
+            retention.step(channel, Duration.ZERO, HOUR);
+            assertThat(log.all())
+                    .anyMatch(line -> line.startsWith("WARN Can't archive row"))
+                    .noneMatch(line -> line.contains("body of"));
+        }
+        assertThat(archived()).containsExactly("body of m0", "body of m2");
+
+        failsFor = id -> false;
+        retention.step(channel, Duration.ZERO, Duration.ZERO);
+        assertThat(left()).as("during its backoff").containsExactly("body of m1");
+
+        advance(Duration.ofMinutes(1));
+        retention.step(channel, Duration.ZERO, Duration.ZERO);
+        assertThat(archived()).containsExactly("body of m0", "body of m1", "body of m2");
+        assertThat(left()).isEmpty();
+    }
+
+    @Test
+    void manyFailingMessagesPauseTheChannel_butDoNotStarveTheOthers() {
+        finished(TestDatabase.H2, 26);
+        Retention retention = retention(this::archive);
+        failsFor = id -> !id.equals("m25");
+
+        retention.step(channel, Duration.ZERO, HOUR);
+        assertThat(calls.getAndSet(0)).isLessThan(26);
+        retention.step(channel, Duration.ZERO, HOUR);
+        assertThat(calls).hasValue(0);
+
+        for (int round = 0; round < 2; round++) {
+            advance(HOUR);
+            retention.step(channel, Duration.ZERO, HOUR);
+        }
+        assertThat(archived()).containsExactly("body of m25");
+    }
+
+    @Test
+    void anUnavailableArchiveIsRetriedWithBackoffOfUpToAnHour() {
+        finished(TestDatabase.H2, 4);
+        List<Long> minutes = new ArrayList<>();
+        Retention retention = retention((messages, connection) -> {
+            minutes.add(TimeUnit.NANOSECONDS.toMinutes(nanos.get()));
+            throw new SQLTransientConnectionException("refused", "08001");
+        });
+
+        for (int minute = 0; minute < 200; minute++) {
+            retention.step(channel, Duration.ZERO, Duration.ZERO);
+            advance(Duration.ofMinutes(1));
+        }
+
+        assertThat(minutes).containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 123L, 183L);
+        assertThat(left()).hasSize(4);
+    }
+
+    @Test
+    void aMessageThatAnotherNodeClearedMeanwhileIsSkipped() {
+        finished(TestDatabase.POSTGRES, 2);
+        Retention splitting = retention((messages, connection) -> {
+            if (messages.size() > 1) {
+                throw new IllegalStateException("one at a time");
+            }
+            bench.elsewhere(() -> retention(this::archive).step(channel, Duration.ZERO, HOUR))
+                    .get();
+            archive(messages, connection);
+        });
+
+        splitting.step(channel, Duration.ZERO, HOUR);
+
+        assertThat(archived()).containsExactly("body of m0", "body of m1");
+    }
+
+    @Test
+    void aBodyCannotBeReadAfterTheCall() {
+        finished(TestDatabase.H2, 1);
+        List<FinishedMessage> kept = new ArrayList<>();
+
+        retention((messages, connection) -> kept.addAll(messages)).step(channel, Duration.ZERO, HOUR);
+
+        assertThatThrownBy(kept.get(0)::body).hasMessageContaining("before the archive hook returns");
+    }
+
+    private void archive(List<FinishedMessage> messages, Connection connection) throws SQLException {
+        calls.incrementAndGet();
+        try (PreparedStatement insert = connection.prepareStatement("insert into ARCHIVED values (?)")) {
+            for (FinishedMessage finished : messages) {
+                String body = new String(finished.body(), StandardCharsets.UTF_8);
+                insert.setString(1, body);
+                insert.executeUpdate();
+                if (failsFor.test(finished.message().messageId())) {
+                    throw new IllegalArgumentException(body);
+                }
+            }
+        }
+    }
+
+    private void finished(TestDatabase kind, int messages) {
+        bench = benches.computeIfAbsent(kind, InboxBench::new);
+        channel = bench.newChannel();
+        bench.database.update("drop table if exists ARCHIVED");
+        bench.database.update("create table ARCHIVED (BODY_ varchar(255))");
+        for (int i = 0; i < messages; i++) {
+            bench.stored(channel, "m" + i, "key", "event");
+        }
+        bench.database.update("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_");
+    }
+
+    private Retention retention(ArchiveHook hook) {
+        return new Retention(bench.transactions, List.of(hook), new Ticker() {
+            @Override
+            public long read() {
+                return nanos.get();
+            }
+        });
+    }
+
+    private void advance(Duration time) {
+        nanos.addAndGet(time.toNanos());
+    }
+
+    private List<String> archived() {
+        return bench.database.strings("select BODY_ from ARCHIVED order by 1");
+    }
+
+    private List<String> left() {
+        return bench.database.strings(
+                "select PAYLOAD_ from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key() + "'");
+    }
+}
