@@ -20,17 +20,23 @@ final class StreamingPullRequests {
         if (!request.getSubscription().isEmpty()
                 || request.getMaxOutstandingMessages() != 0
                 || request.getMaxOutstandingBytes() != 0
-                || request.getProtocolVersion() != 0) {
+                || protocolVersion(request) != 0) {
             throw Errors.invalid("subscription, max_outstanding_messages, max_outstanding_bytes and protocol_version"
                     + " can only be set on the initial request of a stream");
         }
     }
 
     static boolean asksForKeepAlive(StreamingPullRequest initial) {
-        return initial.getProtocolVersion() >= KEEP_ALIVE_PROTOCOL;
+        return protocolVersion(initial) >= KEEP_ALIVE_PROTOCOL;
     }
 
     static boolean isPing(StreamingPullRequest request) {
         return request.equals(StreamingPullRequest.getDefaultInstance());
+    }
+
+    /** By name: an application's BOM may manage an older client, whose requests lack the field. */
+    private static long protocolVersion(StreamingPullRequest request) {
+        var field = StreamingPullRequest.getDescriptor().findFieldByName("protocol_version");
+        return field == null ? 0 : (Long) request.getField(field);
     }
 }
