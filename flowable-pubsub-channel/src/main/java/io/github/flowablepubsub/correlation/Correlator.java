@@ -113,7 +113,10 @@ public class Correlator {
     private Found find(RegisteredChannel channel, Incoming message) {
         Reading reading = reader.readUnfiltered(channel, message);
         if (reading instanceof Reading.Events events) {
-            return find(events.events(), channel.config());
+            Found found = find(events.events(), channel.config());
+            Outcome rejection = found.rejection();
+            String hint = events.hint();
+            return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
         } else if (reading instanceof Reading.UnknownEvent unknown) {
             return new Found(Outcome.unknownEvent(unknown.eventKey()));
         } else if (reading instanceof Reading.Unreadable unreadable) {

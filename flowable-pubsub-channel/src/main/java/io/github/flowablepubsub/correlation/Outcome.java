@@ -46,4 +46,8 @@ public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKey
                 "The event registry has no event definition with key " + eventKey,
                 new MatchKeys(eventKey, Set.of(MatchKeys.ANY)));
     }
+
+    Outcome withHint(String hint) {
+        return new Outcome(reason, detail + ". " + hint, awaited, receiverPending);
+    }
 }

@@ -66,6 +66,10 @@ final class RegistryRoute extends Route {
         }
         String instead = forRunningInstance ? " (the unique instance that it would start is running)" : "";
         String note = missing.isEmpty() ? "" : " (it has " + without + ")";
+        if (parameters.isEmpty()) {
+            note = " (its definition has no correlation parameter; if the model correlates by a field, set"
+                    + " correlationParameter on it)";
+        }
         return Outcome.noMatch("event " + event.getEventKey() + instead + note, awaited());
     }
 

@@ -31,7 +31,7 @@ record Rekeying(MessageReader reader, MessageStore store) {
     /** The row has new keys, and takes its turn in this lane. */
     record Moved(Lane lane) implements Result {}
 
-    /** It is not to be delivered: filtered, a duplicate or a conflict. */
+    /** It is not to be delivered: filtered, unreadable, a duplicate or a conflict. */
     record Rejected(RowChange change) implements Result {}
 
     static boolean isDue(InboxRow row) {
@@ -47,6 +47,11 @@ record Rekeying(MessageReader reader, MessageStore store) {
         KeyReader.Result read = keys.read(channel, message, orderingKey);
         if (read.reading() instanceof Reading.Filtered) {
             return rejected(MessageState.DISCARDED, Reason.FILTERED, null);
+        }
+        if (read.reading() instanceof Reading.Unreadable unreadable
+                && read.keys().eventKey() == null) {
+            // The filter has not passed it, and may be what fails.
+            return rejected(MessageState.PARKED, Reason.UNREADABLE, unreadable.error());
         }
         // Keys that differ each time they are read would move the row for ever.
         if (!write

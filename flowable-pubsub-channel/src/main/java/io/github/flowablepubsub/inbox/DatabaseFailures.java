@@ -33,6 +33,7 @@ public final class DatabaseFailures {
 
     private static final int MAX_SUMMARY = 300;
     private static final int MAX_KINDS = 10;
+    private static final int MYSQL_DUPLICATE_ENTRY = 1062;
 
     private DatabaseFailures() {}
 
@@ -130,9 +131,15 @@ public final class DatabaseFailures {
                                 link instanceof SQLException && state(link).matches(DATABASES_FAULT));
     }
 
-    /** Whether the database cannot store a value, for example in its character set: SQLState class 22. */
+    /** Whether the database cannot store a value, for example because of its character set or a check constraint. */
     public static boolean refusesValue(Throwable failure) {
-        return chain(failure).stream().anyMatch(link -> state(link).startsWith("22"));
+        return chain(failure).stream().anyMatch(link -> state(link).matches("2[23].*"))
+                && chain(failure).stream().noneMatch(DatabaseFailures::isUniqueViolation);
+    }
+
+    private static boolean isUniqueViolation(Throwable link) {
+        return state(link).equals("23505")
+                || (link instanceof SQLException sql && sql.getErrorCode() == MYSQL_DUPLICATE_ENTRY);
     }
 
     /** Whether a unique key was violated: SQLState 23505, and 23000 on databases that are less precise. */

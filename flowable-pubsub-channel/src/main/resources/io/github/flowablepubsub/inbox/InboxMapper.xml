@@ -16,7 +16,8 @@
             DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_)
         values (#{channel.key}, #{channel.tenantId}, #{tenantId}, #{messageId}, #{bodyHash}, #{eventKey,jdbcType=VARCHAR},
             #{correlationKey,jdbcType=VARCHAR}, #{orderKey},
-            0, current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
+            case when #{state} = 'DISCARDED' then 1 else 0 end,
+            current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
             #{content.attributes}, #{orderingKey,jdbcType=VARCHAR},
             <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
             0, #{state}, #{reason,jdbcType=VARCHAR}, #{error,jdbcType=VARCHAR}, #{dedupKey,jdbcType=VARCHAR},

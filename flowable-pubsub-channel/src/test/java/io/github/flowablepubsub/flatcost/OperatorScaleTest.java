@@ -25,7 +25,7 @@ class OperatorScaleTest {
             """
             insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
                 STATE_, REASON_, ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_)
-            select 'viele', 'm' || n, 'h' || n, 'auftragAbgeschlossen', 'v' || n, 'v' || n, 'PARKED', 'NO_MATCH', 1,
+            select 'viele', 'm' || n, 'h' || n, null, 'v' || n, 'v' || n, 'PARKED', 'NO_MATCH', 1,
                 CURRENT_TIMESTAMP, '{"auftragId": "v' || n || '"}', '{"alt": "ja"}', CURRENT_TIMESTAMP, CURRENT_TIMESTAMP
             from generate_series(1, %d) n
             """;
@@ -33,7 +33,7 @@ class OperatorScaleTest {
     private static final String LANES =
             "insert into FLW_PUBSUB_LANE (CHANNEL_KEY_, ORDER_KEY_) select 'viele', 'v' || n from generate_series(1, %d) n";
 
-    /** Each is read and dropped by the channel's filter: deliveries are not measured. */
+    /** They have no event key, so the channel's filter is asked, and drops each: deliveries are not measured. */
     @Test
     void retryingAllHoldsNoNewMessageBack() {
         InboundEventFilter<Object> onlyNew = (key, event) -> !event.getHeaders().containsKey("alt");
