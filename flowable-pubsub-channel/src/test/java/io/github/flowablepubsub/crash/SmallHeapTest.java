@@ -1,0 +1,70 @@
+package io.github.flowablepubsub.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node with 256 MB of heap and default settings, which exits at its first {@link OutOfMemoryError}. */
+@Tag("once")
+@Tag("alone")
+class SmallHeapTest {
+    private static final int BODIES = 60;
+    private static final ByteString LINE_ITEMS = ByteString.copyFromUtf8(
+            "{\"sku\": \"A-4711\", \"text\": \"Wartung der Anlage, Pauschale in € laut Vertrag\", \"quantity\": 3},"
+                    .repeat(95_000));
+
+    @Test
+    void largeBodiesOnSeveralChannelsAreEachDeliveredOnce() {
+        try (Lab lab =
+                Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setSubscriberEnabled(false)
+                        .setRelayEnabled(false))) {
+            lab.node.deployProcess(Models.PROCESS);
+            IntStream.range(0, 3)
+                    .forEach(i -> lab.channel(
+                            "large" + i, "{\"deduplication\": {\"key\": \"payload:erledigtePositionen\"}}"));
+            String harmful =
+                    lab.publish("large0", "{\"auftragId\": \"k1\", \"x\": [" + "{},".repeat(3_000_000) + "{}]}");
+            for (int i = 0; i < BODIES; i++) {
+                lab.startOrder("auftrag-ausfuehrung", "order" + i);
+                lab.publish("large" + i % 3, body(i), Map.of());
+                if (i < 15) {
+                    lab.publish("large" + i % 3, body(i), Map.of());
+                }
+            }
+
+            try (ChildNode node = ChildNode.start(
+                    "small",
+                    lab.server.endpoint(),
+                    lab.database,
+                    ChildMain.Hang.NEVER,
+                    CrashNode.Role.FULL.sweeping(Duration.ofSeconds(5)),
+                    "256m")) {
+                await().atMost(Duration.ofMinutes(5))
+                        .until(() -> !node.isAlive()
+                                || (lab.database.rows("DONE") == BODIES && lab.database.rows("OPEN") == 0));
+                assertThat(node.log("OutOfMemoryError")).isEmpty();
+                assertThat(node.isAlive()).isTrue();
+            }
+            assertThat(lab.tasksOf("auftrag-ausfuehrung")).isEqualTo(BODIES);
+            assertThat(lab.database.strings("select MESSAGE_ID_ from FLW_PUBSUB_INBOX where STATE_ <> 'DONE'"))
+                    .containsExactly(harmful);
+        }
+    }
+
+    /** All bodies share their bytes in this JVM. */
+    private static ByteString body(int i) {
+        return ByteString.copyFromUtf8("{\"items\": [")
+                .concat(LINE_ITEMS)
+                .concat(ByteString.copyFromUtf8(
+                        "{}], \"auftragId\": \"order%d\", \"erledigtePositionen\": %d}".formatted(i, i)));
+    }
+}
