@@ -231,6 +231,7 @@
             <include>**/LongOutageTest.java</include>
             <include>**/MessageKeysRecoveryTest.java</include>
             <include>**/OldestFirstPostgresTest.java</include>
+            <include>**/SlowStepsTest.java</include>
             <include>**/StoreThenAckTest.java</include>
           </includes>
         </configuration>

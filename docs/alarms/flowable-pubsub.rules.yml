@@ -12,6 +12,14 @@ groups:
         annotations:
           summary: "{{ $value }} messages of channel {{ $labels.channel }} are parked. Look at them in the browser (/actuator/pubsubinbox/console), at REASON_ and LAST_ERROR_ of the rows, or at their dead-letter jobs, fix the cause, then retry or discard them"
 
+      - alert: FlowablePubSubDeliveryStuck
+        expr: flowable_pubsub_deliveries_stuck > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} deliveries are stuck in a process step on {{ $labels.instance }}. The WARN line 'Delivery stuck' has key, activity and stack trace"
+
       - alert: FlowablePubSubOldestOpen
         expr: max by (namespace, job) (flowable_pubsub_inbox_oldest_age_seconds{state="OPEN"}) > 600
         for: 2m

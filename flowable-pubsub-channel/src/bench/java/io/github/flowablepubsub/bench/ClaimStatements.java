@@ -164,9 +164,12 @@ final class ClaimStatements {
                 false,
                 null,
                 null,
+                InboxRow.OthersWaiting.NONE,
                 false,
-                false,
-                FROM.from());
+                FROM.from(),
+                0L,
+                null,
+                false);
     }
 
     private Object element(Parameter parameter) {

@@ -107,7 +107,7 @@ final class Node implements AutoCloseable {
     /** What is deployed, read now. */
     ChannelRegistry channels() {
         ChannelRegistry channels = new ChannelRegistry(name -> name);
-        channels.reconcile(events());
+        channels.reconcile(eventRegistry());
         return channels;
     }
 

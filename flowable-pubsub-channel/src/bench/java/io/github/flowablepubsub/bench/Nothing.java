@@ -8,6 +8,7 @@ import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
+import java.util.function.BooleanSupplier;
 
 /** Says that a message was delivered, and does nothing: what is left is the cost of the inbox itself. */
 final class Nothing extends Correlator {
@@ -26,7 +27,8 @@ final class Nothing extends Correlator {
     }
 
     @Override
-    public Outcome correlate(RegisteredChannel channel, Incoming message, Runnable beforeDelivery) {
+    public Outcome correlate(
+            RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
         return Outcome.DELIVERED;
     }

@@ -1,14 +1,21 @@
 package io.github.flowablepubsub.bench;
 
+import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.EventDefinitions;
+import io.github.flowablepubsub.channel.MessageReader;
+import io.github.flowablepubsub.delivery.Concurrency;
 import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.delivery.Relay;
+import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
@@ -82,14 +89,23 @@ record OurRelay(boolean handedOver) implements Side {
     }
 
     private Relay relay(Node node, int threads, Countdown countdown) {
+        return relay(node, threads, key -> countdown.one());
+    }
+
+    /** A relay whose deliveries do nothing. */
+    static Relay relay(Node node, int threads, Consumer<String> done) {
         return new Relay(
-                threads,
+                new Concurrency(threads, threads, threads),
+                new RunningDeliveries(Duration.ofMinutes(1), Duration.ZERO),
                 SWEEP_INTERVAL,
                 node.transactions(),
                 node.store(),
                 node.channels(),
+                new MessageReader(
+                        new EventDefinitions(node.eventRegistry()), new DelegateExpressions(node.eventRegistry())),
+                new MessageMemory(Long.MAX_VALUE),
                 new Nothing(node),
-                new EventPublisher(List.of(), Node.done(key -> countdown.one())),
+                new EventPublisher(List.of(), Node.done(done)),
                 FailureClassifier.standard(),
                 () -> {});
     }

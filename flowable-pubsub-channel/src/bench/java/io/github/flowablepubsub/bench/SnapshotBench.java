@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.bench;
 
-import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.delivery.Relay;
-import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.sql.Connection;
@@ -92,16 +90,7 @@ final class SnapshotBench {
             if (snapshot) {
                 hold(reader);
             }
-            Relay relay = new Relay(
-                    threads,
-                    OurRelay.SWEEP_INTERVAL,
-                    node.transactions(),
-                    node.store(),
-                    node.channels(),
-                    new Nothing(node),
-                    new EventPublisher(List.of(), Node.done(key -> moved.incrementAndGet())),
-                    FailureClassifier.standard(),
-                    () -> {});
+            Relay relay = OurRelay.relay(node, threads, key -> moved.incrementAndGet());
             relay.start();
             long start = System.nanoTime();
             long offered = offer(node.store(), relay, seconds, perSecond);

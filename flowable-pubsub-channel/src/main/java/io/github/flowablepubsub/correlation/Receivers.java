@@ -31,6 +31,7 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.eventregistry.BpmnEventRegistryEventConsumer;
 import org.flowable.engine.impl.persistence.entity.ActivityInstanceEntity;
@@ -60,9 +61,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     /** Where a process was when it has just failed in this command: the activity that began last. Null when none did. */
     public static @Nullable String lastActivity() {
-        return CommandContextUtil.getEntityCache(Context.getCommandContext())
-                .findInCache(ActivityInstanceEntity.class)
-                .stream()
+        return lastActivity(CommandContextUtil.getEntityCache(Context.getCommandContext()));
+    }
+
+    /** The same of the command that has these entities. */
+    public static @Nullable String lastActivity(EntityCache entities) {
+        return entities.findInCache(ActivityInstanceEntity.class).stream()
                 .filter(activity -> activity.getEndTime() == null)
                 .max(Comparator.comparing(ActivityInstance::getStartTime)
                         .thenComparing(

@@ -26,6 +26,7 @@ import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,10 @@ final class DeliveryAttempt implements AutoCloseable {
     private final RegisteredChannel channel;
     private final long start = System.nanoTime();
     private final MessageMemory memory;
+    private final RunningDeliveries deliveries;
 
     private MessageMemory.@Nullable Reservation reservation;
+    private RunningDeliveries.@Nullable Running running;
     private @Nullable Incoming incoming;
     private @Nullable InboxRow row;
     private @Nullable Outcome outcome;
@@ -57,10 +60,14 @@ final class DeliveryAttempt implements AutoCloseable {
     /** The activity where the process failed. */
     private @Nullable String failedAt;
 
-    DeliveryAttempt(Correlator correlator, FailureJudge judge, RegisteredChannel channel, MessageMemory memory) {
-        this.memory = memory;
-        this.correlator = correlator;
-        this.judge = judge;
+    /** What all attempts of a node work with. */
+    record Shared(Correlator correlator, FailureJudge judge, MessageMemory memory, RunningDeliveries deliveries) {}
+
+    DeliveryAttempt(Shared shared, RegisteredChannel channel) {
+        this.correlator = shared.correlator();
+        this.judge = shared.judge();
+        this.memory = shared.memory();
+        this.deliveries = shared.deliveries();
         this.channel = channel;
     }
 
@@ -81,6 +88,9 @@ final class DeliveryAttempt implements AutoCloseable {
 
     @Override
     public void close() {
+        if (running != null) {
+            running.end();
+        }
         if (reservation != null) {
             reservation.close();
         }
@@ -136,12 +146,11 @@ final class DeliveryAttempt implements AutoCloseable {
                     "The message was finished, and its body cleared after policy.retention.payload;"
                             + " to have it delivered, publish it again");
         }
+        running = deliveries.begin(message, Duration.ofNanos(System.nanoTime() - start));
+        BooleanSupplier isNext = () -> order.isNext(message, older -> mayHaveReceiver(session, older));
         try {
-            return correlator.correlate(
-                    channel,
-                    load(session, message),
-                    () -> order.isNext(message, older -> mayHaveReceiver(session, older)),
-                    () -> matched = true);
+            return running.withTimeout(
+                    () -> correlator.correlate(channel, load(session, message), isNext, () -> matched = true));
         } catch (RuntimeException | Error e) {
             failedAt = matched ? Receivers.lastActivity() : null;
             throw e;
@@ -259,7 +268,7 @@ final class DeliveryAttempt implements AutoCloseable {
                     "The application's libraries do not fit together; check their versions: " + error);
         }
         String hint = DatabaseFailures.breaksConnection(failure) ? DatabaseFailures.TOO_LARGE + ": " : "";
-        return matched
+        return matched || failure instanceof RunningDeliveries.DeliveryTimeoutException
                 ? new Outcome(Reason.PROCESS_FAILED, hint + error)
                 : new Outcome(Reason.UNREADABLE, "The look-up failed, and would fail again: " + error);
     }

@@ -3,14 +3,12 @@ package io.github.flowablepubsub.delivery;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -19,6 +17,7 @@ import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +30,9 @@ public record DirectDelivery(
         InboxTransactions transactions,
         ChannelRegistry channels,
         MessageStore store,
-        Correlator correlator,
-        FailureJudge judge,
+        DeliveryAttempt.Shared attempts,
         DeliveryReporter reporter,
-        MessageMemory memory) {
+        Semaphore connections) {
 
     public enum Result {
         /** Committed with its row. */
@@ -66,6 +64,15 @@ public record DirectDelivery(
 
     /** Delivers a message on this thread, and hands over what was committed; never throws. */
     public Result deliver(NewMessage message, Consumer<MessageStore.Deduplicated> committed) {
+        connections.acquireUninterruptibly();
+        try {
+            return tryForAWhile(message, committed);
+        } finally {
+            connections.release();
+        }
+    }
+
+    private Result tryForAWhile(NewMessage message, Consumer<MessageStore.Deduplicated> committed) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         var lane = message.lane();
         for (int tries = 1; ; tries++) {
@@ -73,7 +80,7 @@ public record DirectDelivery(
             if (channel == null) {
                 return Result.REJECTED; // undeployed meanwhile
             }
-            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel, memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel);
             RejectedException rejected;
             var missing = lane;
             try {
@@ -90,7 +97,8 @@ public record DirectDelivery(
                 lane = failure instanceof LostRaceException race && race.lane != null ? race.lane : missing;
                 // Another node made the lane's lock row, or stored the same message, at the same moment.
                 boolean collision = attempt.row() == null && DatabaseFailures.isDuplicateKey(failure);
-                if (tries < DeliveryAttempt.MAX_TRIES && (collision || judge.isWorthAnotherTry(failure))) {
+                if (tries < DeliveryAttempt.MAX_TRIES
+                        && (collision || attempts.judge().isWorthAnotherTry(failure))) {
                     continue;
                 }
                 Outcome outcome = attempt.failure(failure);

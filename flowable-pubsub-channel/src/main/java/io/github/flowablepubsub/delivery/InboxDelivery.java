@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.AfterCommit;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
@@ -12,7 +11,6 @@ import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
@@ -50,11 +48,10 @@ final class InboxDelivery {
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
-    private final Correlator correlator;
-    private final FailureJudge judge;
+    private final DeliveryAttempt.Shared attempts;
     private final DeliveryReporter reporter;
     private final Rekeying rekeying;
-    private final MessageMemory memory;
+
     private final Consumer<Lane> relay;
 
     /** Rows that this node delivers now, each with the calls of {@link #markLongSteps} since then. */
@@ -63,19 +60,16 @@ final class InboxDelivery {
     InboxDelivery(
             InboxTransactions transactions,
             ChannelRegistry channels,
-            Correlator correlator,
-            FailureJudge judge,
+            DeliveryAttempt.Shared attempts,
             DeliveryReporter reporter,
             Rekeying rekeying,
-            MessageMemory memory,
             Consumer<Lane> relay) {
         this.rekeying = rekeying;
-        this.memory = memory;
+
         this.relay = relay;
         this.transactions = transactions;
         this.channels = channels;
-        this.correlator = correlator;
-        this.judge = judge;
+        this.attempts = attempts;
         this.reporter = reporter;
     }
 
@@ -84,10 +78,11 @@ final class InboxDelivery {
      *
      * @param after zero for at once, null for when it is offered again
      */
-    record Next(@Nullable Duration after) {
+    record Next(@Nullable Duration after, boolean wasEmpty) {
 
-        static final Next IDLE = new Next(null);
-        static final Next AGAIN = new Next(Duration.ZERO);
+        static final Next IDLE = new Next(null, false);
+        static final Next EMPTY = new Next(null, true);
+        static final Next AGAIN = new Next(Duration.ZERO, false);
 
         static Next againIf(boolean more) {
             return more ? AGAIN : IDLE;
@@ -95,7 +90,7 @@ final class InboxDelivery {
 
         static Next in(Duration delay) {
             Duration atLeast = delay.compareTo(Duration.ZERO) > 0 ? delay : Duration.ofMillis(1);
-            return new Next(atLeast.compareTo(LONGEST_PAUSE) < 0 ? atLeast : LONGEST_PAUSE);
+            return new Next(atLeast.compareTo(LONGEST_PAUSE) < 0 ? atLeast : LONGEST_PAUSE, false);
         }
     }
 
@@ -136,7 +131,7 @@ final class InboxDelivery {
             return Next.IDLE; // a node that knows the channel delivers it
         }
         for (; ; progress.tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(correlator, judge, channel, memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel);
             progress.rekeying = false;
             try {
                 Next next = transactions.call(session -> deliverNext(session, channel, lane, attempt, progress));
@@ -183,7 +178,7 @@ final class InboxDelivery {
         LaneOrder order = new LaneOrder(session, lane, channel.config().policy());
         InboxRow row = order.candidate();
         if (row == null) {
-            return Next.IDLE;
+            return Next.EMPTY;
         } else if (order.isHeldBack(row) && !Rekeying.isDue(row)) {
             return holdBack(session, row);
         } else if (row.untilDue().compareTo(Duration.ZERO) > 0) {
@@ -248,14 +243,15 @@ final class InboxDelivery {
         if (change.state() == MessageState.OPEN && change.nextAttempt() != null) {
             return Next.in(Duration.between(row.now(), change.nextAttempt()));
         }
-        boolean mayHaveFreedOthers = row.mayHaveWaited() && change.state().isOutOfQueue();
+        boolean mayHaveFreedOthers = row.othersWaiting() != InboxRow.OthersWaiting.NONE
+                && change.state().isOutOfQueue();
         return Next.againIf(row.more() || mayHaveFreedOthers);
     }
 
     /** Records a failure. Leaves the row to whoever has changed it, or goes on holding its lane, by now. */
     private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure) {
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt failed = new DeliveryAttempt(correlator, judge, channel, memory);
+            DeliveryAttempt failed = new DeliveryAttempt(attempts, channel);
             Next next = transactions.call(session -> {
                 if (!session.lock(row.lane())) {
                     return Next.in(LOCKED_ELSEWHERE);

@@ -2,13 +2,11 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,10 +31,25 @@ final class LaneQueue {
 
     private record Delayed(Lane lane, long dueNanos) {}
 
+    /** Whether a channel may have one more worker. Asked under the queue's lock. */
+    interface Admission {
+        boolean admits(ChannelId channel, int workersOfChannel, int workersInAll);
+    }
+
+    /** Empty lanes in a row that show a channel's queue to be stale, as after a backlog was discarded by SQL. */
+    private static final int STALE_AFTER = 20;
+
+    /** Expiry takes one worker at a time, unless that one needs longer than this. */
+    private static final Duration EXPIRY_PATIENCE = Duration.ofMillis(100);
+
     private final int capacity;
+    private final Admission admission;
+    private final Multiset<ChannelId> emptyInARow = HashMultiset.create();
+    private @Nullable Lane expiring;
+    private long expiringSince;
 
     /** Among equals the first channel comes next. */
-    private final Map<ChannelId, Deque<Lane>> ready = new LinkedHashMap<>();
+    private final Map<ChannelId, ReadyLanes> ready = new LinkedHashMap<>();
 
     /** A channel for each of its lanes that a thread works on. */
     private final Multiset<ChannelId> working = HashMultiset.create();
@@ -52,6 +65,11 @@ final class LaneQueue {
     private int awaitedBelow;
 
     LaneQueue(int capacity) {
+        this(capacity, (channel, ofChannel, inAll) -> true);
+    }
+
+    LaneQueue(int capacity, Admission admission) {
+        this.admission = admission;
         this.capacity = capacity;
     }
 
@@ -60,21 +78,28 @@ final class LaneQueue {
      *
      * @return true when it was queued; false when it was there already, or the queue is full
      */
-    synchronized boolean offer(Lane lane) {
+    boolean offer(Lane lane) {
+        return offer(lane, Priority.FRESH);
+    }
+
+    synchronized boolean offer(Lane lane, Priority priority) {
         Status status = statuses.get(lane);
-        Deque<Lane> others = ready.get(lane.channel());
+        ReadyLanes others = ready.get(lane.channel());
         boolean queued = status == null && !closed && (others == null || others.size() < capacity);
         if (queued) {
-            enqueue(lane);
+            enqueue(lane, priority);
+        } else if (status == Status.QUEUED && others != null) {
+            others.add(lane, priority);
+            notifyAll();
         } else if (status == Status.RUNNING) {
             statuses.put(lane, Status.RUNNING_AND_OFFERED);
         }
         return queued;
     }
 
-    private synchronized void enqueue(Lane lane) {
+    private synchronized void enqueue(Lane lane, Priority priority) {
         statuses.put(lane, Status.QUEUED);
-        ready.computeIfAbsent(lane.channel(), channel -> new ArrayDeque<>()).add(lane);
+        ready.computeIfAbsent(lane.channel(), channel -> new ReadyLanes()).add(lane, priority);
         readyCount++;
         notifyAll();
     }
@@ -91,27 +116,66 @@ final class LaneQueue {
     }
 
     /** Takes the next lane, waiting for one; the caller must {@link #release} it. */
-    synchronized Lane take() throws InterruptedException {
+    Lane take() throws InterruptedException {
+        return Objects.requireNonNull(take(Duration.ofNanos(Long.MAX_VALUE)));
+    }
+
+    /** The same; null if there is none in time. */
+    synchronized @Nullable Lane take(Duration timeout) throws InterruptedException {
+        long start = System.nanoTime();
         while (true) {
-            long wait = offerDelayed();
-            if (readyCount > 0) {
-                Lane lane = poll();
+            long left = timeout.toNanos() - (System.nanoTime() - start);
+            long wait = Math.min(offerDelayed(), left);
+            ChannelId channel = nextChannel();
+            if (channel != null) {
+                Lane lane = poll(channel);
                 statuses.put(lane, Status.RUNNING);
                 if (readyCount < awaitedBelow) {
                     notifyAll();
                 }
                 return lane;
+            } else if (left <= 0) {
+                return null;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, wait);
+            TimeUnit.NANOSECONDS.timedWait(this, readyCount > 0 ? Math.min(wait, EXPIRY_PATIENCE.toNanos()) : wait);
         }
     }
 
-    private synchronized Lane poll() {
-        ChannelId channel = Collections.min(ready.keySet(), Comparator.comparingInt(working::count));
+    /** Whether a lane waits only for a worker. */
+    synchronized boolean needsWorker() {
+        offerDelayed();
+        return nextChannel() != null;
+    }
+
+    private synchronized @Nullable ChannelId nextChannel() {
+        boolean mayExpire = expiring == null || System.nanoTime() - expiringSince > EXPIRY_PATIENCE.toNanos();
+        return ready.entrySet().stream()
+                .filter(lanes -> mayExpire || lanes.getValue().next() != Priority.EXPIRY)
+                .map(Map.Entry::getKey)
+                .filter(channel -> admission.admits(channel, working.count(channel), working.size()))
+                .min(Comparator.comparingInt(working::count))
+                .orElse(null);
+    }
+
+    /** Notes whether a lane that was taken had an open message. */
+    synchronized void visited(ChannelId channel, boolean empty) {
+        if (!empty) {
+            emptyInARow.setCount(channel, 0);
+        } else if (emptyInARow.add(channel, 1) == STALE_AFTER && ready.containsKey(channel)) {
+            ready.get(channel).demoteFresh();
+        }
+    }
+
+    private synchronized Lane poll(ChannelId channel) {
         working.add(channel);
-        Deque<Lane> lanes = Objects.requireNonNull(ready.remove(channel));
+        ReadyLanes lanes = Objects.requireNonNull(ready.remove(channel));
+        boolean expiry = lanes.next() == Priority.EXPIRY;
         Lane lane = lanes.remove();
-        if (!lanes.isEmpty()) {
+        if (expiry) {
+            expiring = lane;
+            expiringSince = System.nanoTime();
+        }
+        if (lanes.size() > 0) {
             ready.put(channel, lanes);
         }
         readyCount--;
@@ -140,9 +204,13 @@ final class LaneQueue {
      */
     synchronized void release(Lane lane, @Nullable Duration next) {
         working.remove(lane.channel());
+        boolean wasExpiring = lane.equals(expiring);
+        if (wasExpiring) {
+            expiring = null;
+        }
         boolean offered = statuses.remove(lane) == Status.RUNNING_AND_OFFERED;
         if (!closed && (offered || (next != null && next.isZero()))) {
-            enqueue(lane);
+            enqueue(lane, wasExpiring && !offered ? Priority.EXPIRY : Priority.FRESH);
         } else if (next != null) {
             offerAfter(lane, next);
         }

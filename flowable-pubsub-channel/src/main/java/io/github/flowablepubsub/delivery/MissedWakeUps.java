@@ -97,7 +97,7 @@ final class MissedWakeUps {
                     .filter(channel ->
                             LaneOrder.holdsBackAcrossEvents(channel.config().policy()))
                     .isPresent()) {
-                lanes.offer(row.lane());
+                lanes.offer(row.lane(), ReadyLanes.Priority.BACKLOG);
             } else {
                 free.add(row);
             }
@@ -109,7 +109,7 @@ final class MissedWakeUps {
         if (!rows.isEmpty()) {
             List<Long> ids = rows.stream().map(WaitingRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
-            rows.forEach(row -> lanes.offer(row.lane()));
+            rows.forEach(row -> lanes.offer(row.lane(), ReadyLanes.Priority.BACKLOG));
         }
     }
 

@@ -5,18 +5,19 @@ import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
-import io.github.flowablepubsub.delivery.InboxDelivery.Next;
 import io.github.flowablepubsub.events.EventPublisher;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +44,19 @@ public final class Relay {
 
     private static final Duration SLOW_PAUSE = Duration.ofMillis(200);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(2);
-    private static final Duration BASE_PAUSE = Duration.ofMillis(50);
 
-    private final int workers;
+    /** Sweep intervals of failures until the relay counts as failing: 20 seconds by default. */
+    private static final int FAILING_AFTER = 4;
+
+    private final Concurrency concurrency;
+    private final Semaphore connections;
+    private final RunningDeliveries deliveries;
+    private final FailureStreak deliveryFailures;
+    private final FailureStreak sweepFailures;
     private final Duration sweepInterval;
     private final ChannelRegistry channels;
     private final Runnable refreshChannels;
-    private final LaneQueue queue = new LaneQueue(QUEUE_CAPACITY);
+    private final LaneQueue queue = new LaneQueue(QUEUE_CAPACITY, this::admits);
     private final DeliveryReporter reporter;
     private final InboxDelivery delivery;
     private final DirectDelivery direct;
@@ -59,12 +66,14 @@ public final class Relay {
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private long changesAtLastSweep = -1;
     private long lastRefresh;
+    private @Nullable RelayWorkers workers;
 
     /**
      * @param refreshChannels has the deployed channels read again; runs about once a minute
      */
     public Relay(
-            int workers,
+            Concurrency concurrency,
+            RunningDeliveries deliveries,
             Duration sweepInterval,
             InboxTransactions transactions,
             MessageStore store,
@@ -75,18 +84,41 @@ public final class Relay {
             EventPublisher events,
             FailureClassifier failures,
             Runnable refreshChannels) {
-        this.workers = workers;
+        this.concurrency = concurrency;
+        this.connections = new Semaphore(concurrency.connections(), true);
+        this.deliveries = deliveries;
+        this.deliveryFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
+        this.sweepFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
         this.sweepInterval = sweepInterval;
         this.channels = channels;
         this.refreshChannels = refreshChannels;
         this.reporter = new DeliveryReporter(events);
-        FailureJudge judge = new FailureJudge(failures);
+        var attempts = new DeliveryAttempt.Shared(correlator, new FailureJudge(failures), memory, deliveries);
         this.delivery = new InboxDelivery(
-                transactions, channels, correlator, judge, reporter, new Rekeying(reader, store), memory, queue::offer);
-        this.direct = new DirectDelivery(transactions, channels, store, correlator, judge, reporter, memory);
+                transactions, channels, attempts, reporter, new Rekeying(reader, store), queue::offer);
+        this.direct = new DirectDelivery(transactions, channels, store, attempts, reporter, connections);
         this.sweep = new Sweep(transactions, queue);
         this.missed = new MissedWakeUps(transactions, channels, queue);
         this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
+    }
+
+    private boolean relays() {
+        return concurrency.maxWorkers() > 0;
+    }
+
+    /** A channel stays within its own cap, and leaves the last worker to channels that have none. */
+    private boolean admits(ChannelId channel, int workersOfChannel, int workersInAll) {
+        int cap = channels.find(channel)
+                .map(found -> found.config().consumer().maxConcurrentDeliveries())
+                .orElse(0);
+        boolean lastIsReserved =
+                workersInAll + 1 >= concurrency.maxWorkers() && channels.all().size() > 1;
+        return workersOfChannel == 0 || (!lastIsReserved && (cap == 0 || workersOfChannel < cap));
+    }
+
+    /** Why deliveries or sweeps keep failing, whatever the message; never blocks. */
+    public Optional<String> failure() {
+        return deliveryFailures.lasting().or(sweepFailures::lasting);
     }
 
     /** Hears of new subscriptions. */
@@ -96,12 +128,12 @@ public final class Relay {
 
     /** Delivers messages that have no row yet; null on a node that does not relay. */
     public @Nullable DirectDelivery direct() {
-        return workers > 0 ? direct : null;
+        return relays() ? direct : null;
     }
 
     /** Offers lanes that have new messages, after their commit. Never blocks. */
     public void offer(Collection<Lane> lanes) {
-        if (workers > 0) {
+        if (relays()) {
             lanes.forEach(queue::offer);
         }
     }
@@ -111,7 +143,7 @@ public final class Relay {
      * sweeps: new messages must not queue behind all of them.
      */
     public void offerRepaired(Lane lane) {
-        if (workers > 0 && queue.ready() < MAX_REPAIRED) {
+        if (relays() && queue.ready() < MAX_REPAIRED) {
             queue.offer(lane);
         }
     }
@@ -126,9 +158,9 @@ public final class Relay {
         if (threads.isEmpty()) {
             start("pubsub-wake-up", wakeUps::run);
             start("pubsub-sweep", this::sweepUntilInterrupted);
-            for (int i = 1; i <= workers; i++) {
-                start("pubsub-relay-" + i, this::workUntilInterrupted);
-            }
+            RelayWorkers started = new RelayWorkers(concurrency, queue, delivery, connections, deliveryFailures);
+            workers = started;
+            start("pubsub-watchdog", () -> watchUntilInterrupted(started));
         }
     }
 
@@ -145,6 +177,9 @@ public final class Relay {
             }
             threads.forEach(Thread::interrupt);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+            if (workers != null) {
+                workers.stop(Duration.ofSeconds(2));
+            }
             for (Thread thread : threads) {
                 thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
             }
@@ -171,38 +206,15 @@ public final class Relay {
         return !Thread.currentThread().isInterrupted() && threads.contains(Thread.currentThread());
     }
 
-    /** While the database is away it pauses ever longer, so that it neither spins nor floods the log. */
-    private void workUntilInterrupted() {
-        int failures = 0;
-        while (mayGoOn()) {
-            try {
-                Lane lane = queue.take();
-                Next next = Next.IDLE;
-                Duration pause = Duration.ZERO;
-                try {
-                    next = delivery.deliver(lane);
-                    failures = 0;
-                } catch (RuntimeException | Error e) {
-                    failures = Math.min(failures + 1, 7);
-                    pause = BASE_PAUSE.multipliedBy(1L << failures);
-                    next = Next.in(pause);
-                    log.warn(
-                            "Can't work on the messages of key {} in channel {}; trying again in {}: {}",
-                            Keys.printable(lane.orderKey()),
-                            lane.channel(),
-                            pause,
-                            DatabaseFailures.summary(e));
-                    log.debug("Failure of the relay", e);
-                } finally {
-                    queue.release(lane, next.after());
-                }
-                if (!queue.isClosed()) {
-                    var unused = Thread.interrupted(); // a process's own step may have set it
-                }
-                TimeUnit.MILLISECONDS.sleep(pause.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+    private void watchUntilInterrupted(RelayWorkers watched) {
+        try {
+            while (mayGoOn()) {
+                watched.resize(deliveries);
+                deliveries.watch();
+                TimeUnit.MILLISECONDS.sleep(RelayWorkers.RESIZE_INTERVAL.toMillis());
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -212,8 +224,10 @@ public final class Relay {
                 Duration pause;
                 try {
                     pause = pauseAfter(sweepOnce());
+                    sweepFailures.succeeded();
                 } catch (RuntimeException | Error e) {
                     pause = PAUSE_AFTER_FAILURE;
+                    sweepFailures.failed(e);
                     log.warn("Can't sweep the inbox; trying again in {}: {}", pause, DatabaseFailures.summary(e));
                 }
                 queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
@@ -241,13 +255,13 @@ public final class Relay {
         boolean whole = lastRefresh == 0
                 || since > sweepInterval.multipliedBy(REFRESH_EVERY).toNanos();
         Sweep.Pass pass = sweep.due(
-                workers > 0 ? channels.all().stream().map(RegisteredChannel::id).toList() : List.of(), whole);
+                relays() ? channels.all().stream().map(RegisteredChannel::id).toList() : List.of(), whole);
         if (whole) {
             lastRefresh = System.nanoTime();
             reporter.summarize();
             refreshChannels.run();
         }
-        if (workers > 0) {
+        if (relays()) {
             missed.step(whole);
         }
         return pass;

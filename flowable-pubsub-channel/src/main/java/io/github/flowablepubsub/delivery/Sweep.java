@@ -1,12 +1,14 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;
 import io.github.flowablepubsub.inbox.InboxMapper.DueRow;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.OperatorMapper;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +31,7 @@ final class Sweep {
     /** Rows that one pass reads per channel and state. */
     static final int PAGE = 500;
     /** Channels in one statement. */
-    private static final int CHANNELS = 20;
+    private static final int CHANNELS = 50;
     /** Lanes that one pass visits in their own order, see {@link #nextLanes}. */
     private static final int WALK = 50;
 
@@ -83,14 +85,15 @@ final class Sweep {
             more |= waiting.size() >= PAGE;
             Map<ChannelId, List<DueRow>> open = rows.getOrDefault(MessageState.OPEN, List.of()).stream()
                     .collect(Collectors.groupingBy(row -> row.lane().channel()));
+            Set<String> toWalk = whole ? withOpenRows(some) : Set.of();
             for (DueFrom channel : some) {
                 List<DueRow> page = open.getOrDefault(channel.channel(), List.of());
                 if (whole && lastWholePass != null) {
                     searchFrom.put(channel.channel(), oldest(page, lastWholePass));
                 }
-                offered += offer(page);
+                offered += offer(page, Priority.BACKLOG);
                 boolean full = page.size() == PAGE;
-                if (full || whole) {
+                if (full || toWalk.contains(channel.channel().key())) {
                     offered += nextLanes(channel.channel());
                 }
                 more |= full;
@@ -98,6 +101,15 @@ final class Sweep {
         }
         lastWholePass = begin;
         return new Pass(more, offered);
+    }
+
+    /** Keys of those channels that have open rows, due or not. One statement, so that idle channels cost none of their own. */
+    private Set<String> withOpenRows(List<DueFrom> channels) {
+        List<ChannelId> ids = channels.stream().map(DueFrom::channel).toList();
+        return transactions.call(session -> session.operators().countUnfinished(ids, 1)).stream()
+                .filter(count -> count.state() == MessageState.OPEN)
+                .map(OperatorMapper.Count::channelKey)
+                .collect(Collectors.toSet());
     }
 
     private static OffsetDateTime oldest(List<DueRow> rows, OffsetDateTime orElse) {
@@ -112,15 +124,15 @@ final class Sweep {
             List<Long> ids = rows.stream().map(DueRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
         }
-        return offer(rows); // after the commit: before it a look would find nothing
+        return offer(rows, Priority.EXPIRY); // after the commit: before it a look would find nothing
     }
 
     /** Offers their lanes in any order, so that several nodes mostly take different ones. */
-    private int offer(List<DueRow> rows) {
+    private int offer(List<DueRow> rows, Priority priority) {
         List<Lane> due =
                 new ArrayList<>(rows.stream().map(DueRow::lane).distinct().toList());
         Collections.shuffle(due);
-        return (int) due.stream().filter(lanes::offer).count();
+        return (int) due.stream().filter(lane -> lanes.offer(lane, priority)).count();
     }
 
     /**
@@ -140,6 +152,8 @@ final class Sweep {
             lastVisited.put(channel, key == null ? "" : key);
             return next;
         });
-        return (int) walked.stream().filter(lanes::offer).count();
+        return (int) walked.stream()
+                .filter(lane -> lanes.offer(lane, Priority.BACKLOG))
+                .count();
     }
 }

@@ -12,8 +12,11 @@ import io.github.flowablepubsub.correlation.BypassedExtensions;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
+import io.github.flowablepubsub.delivery.Concurrency;
 import io.github.flowablepubsub.delivery.FailureJudge;
 import io.github.flowablepubsub.delivery.Relay;
+import io.github.flowablepubsub.delivery.RunningDeliveries;
+import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
@@ -39,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,6 +50,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -72,6 +77,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final ScheduledExecutorService scheduler;
     private final ConsumerManager consumers;
     private final Relay relay;
+    private final RunningDeliveries deliveries;
     private final SubscriberFactory subscribers;
     private final ConsumerPauses pauses;
     private final List<Future<?>> repeated = new ArrayList<>();
@@ -121,8 +127,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         MessageMemory storing = new MessageMemory(memory / 4);
         MessageMemory delivering = new MessageMemory(memory / 4);
         Correlator correlator = new Correlator(engine, registry, reader, definitions, settings.tracing);
+        this.deliveries = new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout);
         this.relay = new Relay(
-                settings.relayEnabled ? settings.relayThreads : 0,
+                concurrency(settings, engine.getDataSource()),
+                deliveries,
                 settings.sweepInterval,
                 transactions,
                 store,
@@ -163,6 +171,15 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 () -> channels.all().stream().map(RegisteredChannel::id).toList(),
                 TableState.PERIOD,
                 scheduler);
+    }
+
+    private static Concurrency concurrency(PubSubSettings settings, DataSource pool) {
+        if (!settings.relayEnabled) {
+            return Concurrency.NONE;
+        }
+        return settings.elasticRelay
+                ? Concurrency.elastic(settings.relayThreads, pool)
+                : Concurrency.fixed(settings.relayThreads, pool);
     }
 
     @Override
@@ -246,6 +263,16 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** Whether the relay's threads are alive; true on a node that does not relay but watches for subscriptions. */
     public boolean isRelayRunning() {
         return relay.isRunning();
+    }
+
+    /** Why the relay keeps failing whatever the message, for example on tables that do not fit; from local state. */
+    public Optional<String> relayFailure() {
+        return relay.failure();
+    }
+
+    /** The deliveries that are stuck on this node, longest first; from local state. */
+    public List<StuckDelivery> stuckDeliveries() {
+        return deliveries.stuck();
     }
 
     /** What operators do with messages; works whether the plugin is started or not. */

@@ -29,6 +29,9 @@ public final class PubSubSettings extends DeprecatedSettings {
     Duration maxSilence = Duration.ofMinutes(10);
     boolean relayEnabled = true;
     int relayThreads = 4;
+    boolean elasticRelay = true;
+    Duration stuckAfter = Duration.ofMinutes(1);
+    Duration deliveryTimeout = Duration.ZERO;
     Duration sweepInterval = Duration.ofSeconds(5);
     boolean retentionEnabled = true;
     Duration retentionInterval = Duration.ofMinutes(1);
@@ -89,13 +92,29 @@ public final class PubSubSettings extends DeprecatedSettings {
         return this;
     }
 
-    /** How many messages are delivered at once, each with a database connection; as many again with {@code ack: afterCorrelation}. */
+    /**
+     * Fixes how many messages are delivered at once, each with a database connection; as many again with {@code ack: afterCorrelation}.
+     * Unset, the relay has 4 threads, and grows to two thirds of the connection pool while process steps block.
+     */
     public PubSubSettings setRelayThreads(int relayThreads) {
         if (relayThreads < 1 || relayThreads > 256) {
             throw new IllegalArgumentException(
                     "flowable.pubsub.relay.threads is " + relayThreads + ", allowed: 1 to 256");
         }
         this.relayThreads = relayThreads;
+        this.elasticRelay = false;
+        return this;
+    }
+
+    /** After which time a running delivery is reported as stuck. */
+    public PubSubSettings setStuckAfter(Duration stuckAfter) {
+        this.stuckAfter = inRange("relay.stuck-after", stuckAfter, "PT0.1S", "P1D");
+        return this;
+    }
+
+    /** After which time a running delivery is interrupted, which counts as a failure of its process; zero for never. */
+    public PubSubSettings setDeliveryTimeout(Duration deliveryTimeout) {
+        this.deliveryTimeout = inRange("relay.delivery-timeout", deliveryTimeout, "PT0S", "P1D");
         return this;
     }
 

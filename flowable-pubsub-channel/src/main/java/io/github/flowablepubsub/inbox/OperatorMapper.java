@@ -104,6 +104,12 @@ public interface OperatorMapper {
      */
     List<Long> finished(ChannelId channel, int cleared, long micros, int limit);
 
+    /** After how many microseconds the finished rows of a channel lose their body, and are removed. */
+    record Ages(ChannelId channel, long withBody, long cleared) {}
+
+    /** Finds those of these channels that have a row to clear or to remove. */
+    List<ChannelId> dueForRetention(List<Ages> channels);
+
     record Finished(Long id, String messageId, @Nullable String dedupKey) {}
 
     /** Locks those of these rows that are finished and that nobody else holds; one that was opened again is not among them. */

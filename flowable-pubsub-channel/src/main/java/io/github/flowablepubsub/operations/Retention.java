@@ -1,23 +1,30 @@
 package io.github.flowablepubsub.operations;
 
 import com.google.common.base.Ticker;
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.HookCalls;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
+import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.inbox.OperatorMapper.Finished;
 import io.github.flowablepubsub.inbox.OperatorMapper.LockRow;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Clears the bodies of finished messages, removes their rows, and removes lock rows that nobody needs. It works in batches of a
@@ -30,6 +37,7 @@ public final class Retention {
     static final int BATCH = 500;
 
     private static final int MAX_CHANNELS = 1000;
+    private static final int CHANNELS_PER_STATEMENT = 50;
     private static final int WITH_BODY = 0;
     private static final int CLEARED = 1;
     private static final Duration LANES_EVERY = Duration.ofHours(1);
@@ -39,6 +47,8 @@ public final class Retention {
     private final List<ArchiveHook> hooks;
     private final Ticker ticker;
     private final Map<ChannelId, ArchiveRetries> retries = new HashMap<>();
+    private Set<ChannelId> lastDeployed = Set.of();
+    private Set<ChannelId> withRows = Set.of();
     /** Nodes that start together should not do the same at the same time. */
     private long lanesAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(LANES_EVERY.toNanos());
 
@@ -69,14 +79,15 @@ public final class Retention {
         }
         Map<ChannelId, ChannelPolicy> policies = new HashMap<>();
         if (!channels.all().isEmpty()) { // else they may not have been read yet
-            transactions.call(session -> session.operators().channels(MAX_CHANNELS)).stream()
+            channelsWithRows(channels, lanes).stream()
                     .filter(channel -> !channels.isDeployed(channel))
                     .forEach(channel -> policies.put(channel, undeployed));
         }
         channels.all()
                 .forEach(channel -> policies.put(channel.id(), channel.config().policy()));
+        Set<ChannelId> due = due(policies);
         policies.forEach((channel, policy) -> {
-            int rows = BATCH;
+            int rows = due.contains(channel) ? BATCH : 0;
             while (rows == BATCH && !Thread.currentThread().isInterrupted()) {
                 long begin = System.nanoTime();
                 rows = step(
@@ -89,6 +100,36 @@ public final class Retention {
                 tidyLanes(channel);
             }
         });
+    }
+
+    /** Finding them takes statements for each channel, so it is repeated only when the deployed channels change, and hourly. */
+    private synchronized Set<ChannelId> channelsWithRows(ChannelRegistry channels, boolean hourly) {
+        Set<ChannelId> deployed =
+                channels.all().stream().map(RegisteredChannel::id).collect(Collectors.toSet());
+        if (hourly || !deployed.equals(lastDeployed)) {
+            withRows = transactions.call(session -> session.operators().channels(MAX_CHANNELS));
+            lastDeployed = deployed;
+        }
+        return withRows;
+    }
+
+    /** The channels that have work, so that idle ones cost no statement of their own. */
+    private Set<ChannelId> due(Map<ChannelId, ChannelPolicy> policies) {
+        List<OperatorMapper.Ages> ages = new ArrayList<>();
+        policies.forEach((channel, policy) -> {
+            long window = TimeUnit.MICROSECONDS.convert(policy.deduplication().window());
+            ages.add(new OperatorMapper.Ages(
+                    channel,
+                    Math.min(
+                            window,
+                            TimeUnit.MICROSECONDS.convert(policy.retention().payload())),
+                    window));
+        });
+        Set<ChannelId> due = new HashSet<>();
+        Lists.partition(ages, CHANNELS_PER_STATEMENT)
+                .forEach(some -> due.addAll(
+                        transactions.call(session -> session.operators().dueForRetention(some))));
+        return due;
     }
 
     /** Rests as long as a batch took, to leave half of a connection's time to those who deliver messages. */

@@ -170,7 +170,12 @@ final class ChannelConsumer {
         if (channel.config().policy().ack() == Ack.AFTER_STORE) {
             return 0;
         }
-        return shared.deliveryThreads() * channel.config().consumer().parallelPullCount();
+        var consumer = channel.config().consumer();
+        int threads = shared.deliveryThreads() * consumer.parallelPullCount();
+        int cap = consumer.maxConcurrentDeliveries();
+        return cap == 0
+                ? threads
+                : Math.min(threads, Math.max(1, cap / channel.subscriptions().size()));
     }
 
     private void receive(PullStreams from, PubsubMessage message, AckReplyConsumer reply) {

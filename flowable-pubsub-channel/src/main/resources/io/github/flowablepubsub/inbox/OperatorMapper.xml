@@ -187,6 +187,23 @@
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit #{limit}
     </select>
 
+    <select id="dueForRetention" resultType="io.github.flowablepubsub.inbox.ChannelId" flushCache="true">
+        <include refid="pubsub.inUtc"/>
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+        select <include refid="pubsub.utcHint"/> * from (
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 0
+                and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.withBody}"/></include>
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) w_${i}
+        union all
+        select <include refid="pubsub.utcHint"/> * from (
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 1
+                and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.cleared}"/></include>
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) c_${i}
+        </foreach>
+    </select>
+
     <select id="lockFinished" resultType="io.github.flowablepubsub.inbox.OperatorMapper$Finished" flushCache="true">
         select ID_, MESSAGE_ID_, DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX
         where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> in ('DONE', 'DISCARDED') and ID_ in

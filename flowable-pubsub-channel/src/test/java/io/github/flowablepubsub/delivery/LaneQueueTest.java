@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -121,5 +123,27 @@ class LaneQueueTest {
         queue.open();
         queue.offer(B);
         assertThat(taken.orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(B);
+    }
+
+    @Test
+    void freshLanesGoFirstWithoutStarvingTheBacklog() throws InterruptedException {
+        LaneQueue large = new LaneQueue(10);
+        large.offer(new Lane(CHANNEL, "e"), ReadyLanes.Priority.EXPIRY);
+        large.offer(new Lane(CHANNEL, "1"), ReadyLanes.Priority.EXPIRY);
+        large.offer(B, ReadyLanes.Priority.BACKLOG);
+        Stream.of("1", "2", "3", "4").forEach(key -> large.offer(new Lane(CHANNEL, key)));
+        StringBuilder order = new StringBuilder();
+        while (large.ready() > 0) {
+            order.append(large.take().orderKey());
+        }
+        assertThat(order).hasToString("123b4e");
+    }
+
+    @Test
+    void aFreshLanePassesAQueueThatTurnsOutStale() throws InterruptedException {
+        queue.offer(A);
+        IntStream.range(0, 30).forEach(i -> queue.visited(CHANNEL, true));
+        queue.offer(B);
+        assertThat(queue.take()).isEqualTo(B);
     }
 }

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of rows when their time is over, by the database's clock. */
@@ -116,5 +117,26 @@ interface RetentionContract {
         return bench().database
                 .strings("select ORDER_KEY_ from FLW_PUBSUB_LANE where CHANNEL_KEY_ = '" + channel.key()
                         + "' order by ORDER_KEY_");
+    }
+
+    @Test
+    default void oneStatementFindsTheChannelsWithRowsToClearOrRemove() {
+        List<ChannelId> channels = List.of(bench().newChannel(), bench().newChannel(), bench().newChannel());
+        for (int cleared = 0; cleared < 2; cleared++) {
+            long row = bench().stored(channels.get(cleared), "1", "key", "event");
+            bench().inbox
+                    .sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_, CLEARED_ = "
+                            + cleared + " where ID_ = " + row);
+        }
+        long hour = TimeUnit.HOURS.toMicros(1);
+        assertThat(due(channels, 0, hour)).containsExactly(channels.get(0));
+        assertThat(due(channels, hour, 0)).containsExactly(channels.get(1));
+    }
+
+    private List<ChannelId> due(List<ChannelId> channels, long withBody, long cleared) {
+        return bench().call(session -> session.operators()
+                .dueForRetention(channels.stream()
+                        .map(channel -> new OperatorMapper.Ages(channel, withBody, cleared))
+                        .toList()));
     }
 }

@@ -4,6 +4,7 @@ import com.google.api.gax.core.CredentialsProvider;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.events.Tracing;
@@ -25,6 +26,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -74,9 +76,12 @@ public class PubSubAutoConfiguration {
                         environment.getProperty("PUBSUB_EMULATOR_HOST")),
                 properties.endpoint(),
                 credentials.getIfUnique());
-        return new PubSubEngineConfigurator(properties
-                .toSettings()
-                .setAutoStart(false)
+        PubSubSettings settings = properties.toSettings();
+        // Only a number that the application has set is fixed.
+        Binder.get(environment)
+                .bind("flowable.pubsub.relay.threads", Integer.class)
+                .ifBound(settings::setRelayThreads);
+        return new PubSubEngineConfigurator(settings.setAutoStart(false)
                 .setConnection(connection)
                 .setPlaceholders(environment::resolveRequiredPlaceholders)
                 .setFailureClassifier(first(classifiers.orderedStream().toList()))

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter;
 
+import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.TableState;
@@ -82,6 +83,21 @@ final class PubSubHealth {
                                 + consumer.since() + ": " + consumer.error(),
                         settings.consumerStatus());
             }
+        }
+        runtime.relayFailure()
+                .ifPresent(failure -> warnings.put(
+                        "the relay keeps failing, so this node delivers nothing: " + failure
+                                + ". Check the database, and that its schema fits this release",
+                        "DOWN"));
+        List<StuckDelivery> stuck = runtime.stuckDeliveries();
+        if (!stuck.isEmpty()) {
+            StuckDelivery longest = stuck.get(0);
+            warnings.put(
+                    "stuck deliveries: " + stuck.size() + ", the longest for " + seconds(longest.running())
+                            + " at activity " + longest.activity() + " (channel "
+                            + longest.message().channel() + ", row "
+                            + longest.message().row() + "); the log has its stack trace",
+                    UP);
         }
         Duration away = runtime.table().away();
         if (away.compareTo(TableState.PERIOD) > 0) {

@@ -94,7 +94,8 @@ public record PubSubProperties(
                 .setDatabasePatience(subscriber.databasePatience())
                 .setMaxSilence(subscriber.maxSilence())
                 .setRelayEnabled(relay.enabled())
-                .setRelayThreads(relay.threads())
+                .setStuckAfter(relay.stuckAfter())
+                .setDeliveryTimeout(relay.deliveryTimeout())
                 .setSweepInterval(relay.sweepInterval())
                 .setRetentionEnabled(retention.enabled())
                 .setRetentionInterval(retention.interval())
@@ -121,13 +122,26 @@ public record PubSubProperties(
      * Relaying on this node.
      *
      * @param enabled whether this node correlates messages; false for a node that only stores
-     * @param threads messages delivered at the same time, each with a database connection; 1 to 256
+     * @param threads messages delivered at the same time, each with a database connection; 1 to 256. If it is not set, the relay
+     *     grows from the default to two thirds of the connection pool while process steps block
      * @param sweepInterval pause between looks at the table when this node is idle; 100 ms to 1 h
+     * @param stuckAfter time after which a running delivery is reported as stuck
+     * @param deliveryTimeout time after which a running delivery is interrupted and counts as failed; 0 for never
      */
     public record Relay(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("4") int threads,
-            @DefaultValue("5s") Duration sweepInterval) {}
+            @DefaultValue("5s") Duration sweepInterval,
+            @DefaultValue("1m") Duration stuckAfter,
+            @DefaultValue("0s") Duration deliveryTimeout) {
+
+        @ConstructorBinding
+        public Relay {}
+
+        public Relay(boolean enabled, int threads, Duration sweepInterval) {
+            this(enabled, threads, sweepInterval, Duration.ofMinutes(1), Duration.ZERO);
+        }
+    }
 
     /**
      * Clearing and removing finished rows on this node.

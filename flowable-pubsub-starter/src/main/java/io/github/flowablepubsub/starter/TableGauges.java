@@ -64,8 +64,16 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         }
         bound = true;
         PubSubRuntime runtime = configurator.runtime();
-        Gauge.builder("flowable.pubsub.relay.up", runtime, r -> r.isRelayRunning() ? 1 : 0)
-                .description("1 while the relay's threads run on this node")
+        Gauge.builder(
+                        "flowable.pubsub.relay.up",
+                        runtime,
+                        r -> r.isRelayRunning() && r.relayFailure().isEmpty() ? 1 : 0)
+                .description("1 while the relay's threads run on this node, and do not keep failing")
+                .strongReference(true)
+                .register(registry);
+        Gauge.builder("flowable.pubsub.deliveries.stuck", runtime, r -> r.stuckDeliveries()
+                        .size())
+                .description("deliveries on this node that have taken longer than relay.stuck-after")
                 .strongReference(true)
                 .register(registry);
         TableState table = runtime.table();

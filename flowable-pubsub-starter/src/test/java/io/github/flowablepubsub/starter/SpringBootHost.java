@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.lab.Host;
 import java.util.Set;
+import org.apache.ibatis.datasource.pooled.PooledDataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.spring.SpringProcessEngineConfiguration;
@@ -38,6 +39,9 @@ public final class SpringBootHost implements Host {
         beans.registerBean(HikariDataSource.class, () -> {
             HikariDataSource pool = new HikariDataSource();
             pool.setDataSource(wanted.getDataSource());
+            if (wanted.getDataSource() instanceof PooledDataSource sized) {
+                pool.setMaximumPoolSize(sized.getPoolMaximumActiveConnections());
+            }
             return pool;
         });
         if (wanted.getBeans() != null) {

@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.delivery;
+
+import java.util.OptionalInt;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How many messages a node delivers at once. Each delivery holds a connection of the application's pool.
+ *
+ * @param minWorkers relay threads that are always there; 0 on a node that does not relay
+ * @param maxWorkers relay threads while process steps block
+ * @param connections for all deliveries together, those with {@code policy.ack: afterCorrelation} included
+ */
+public record Concurrency(int minWorkers, int maxWorkers, int connections) {
+    public static final Concurrency NONE = new Concurrency(0, 0, 0);
+
+    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+    private static final int MOST_WORKERS = 256;
+
+    /** The default of HikariCP, and of Flowable's own pool. */
+    private static final int ASSUMED_POOL = 10;
+
+    /** So many threads, unless they would leave the application less than a fifth of its pool. */
+    public static Concurrency fixed(int threads, DataSource source) {
+        OptionalInt pool = PoolSize.of(source);
+        int connections = connections(pool);
+        if (threads > connections) {
+            log.warn(
+                    "flowable.pubsub.relay.threads is {}, but the connection pool has {} connections. Only {} messages"
+                            + " are delivered at once, so that the application keeps connections. Enlarge the pool, or"
+                            + " remove the property",
+                    threads,
+                    pool.getAsInt(),
+                    connections);
+        }
+        int workers = Math.min(threads, connections);
+        return new Concurrency(workers, workers, connections);
+    }
+
+    /** From so many threads up to two thirds of the pool. */
+    public static Concurrency elastic(int threads, DataSource source) {
+        OptionalInt pool = PoolSize.of(source);
+        int most = (int) Math.max(1, Math.min(MOST_WORKERS, 2L * pool.orElse(ASSUMED_POOL) / 3));
+        if (pool.isEmpty()) {
+            log.info(
+                    "The size of connection pool {} is unknown, so up to {} messages are delivered at once. Set"
+                            + " flowable.pubsub.relay.threads for more",
+                    source.getClass().getName(),
+                    most);
+        }
+        return new Concurrency(Math.min(threads, most), most, connections(pool));
+    }
+
+    private static int connections(OptionalInt pool) {
+        int size = pool.orElse(Integer.MAX_VALUE);
+        return Math.max(1, size - Math.max(1, size / 5));
+    }
+}

@@ -1,0 +1,35 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.inbox.DatabaseFailures;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Failures of one activity since its last success. Thread safe. */
+final class FailureStreak {
+    private final Duration patience;
+    private long first;
+    private long last;
+    private @Nullable String error;
+
+    FailureStreak(Duration patience) {
+        this.patience = patience;
+    }
+
+    synchronized void succeeded() {
+        error = null;
+    }
+
+    synchronized void failed(Throwable failure) {
+        last = System.nanoTime();
+        if (error == null) {
+            first = last;
+        }
+        error = DatabaseFailures.summary(failure);
+    }
+
+    /** The last failure, if they have gone on for longer than the patience. */
+    synchronized Optional<String> lasting() {
+        return Optional.ofNullable(error).filter(any -> last - first >= patience.toNanos());
+    }
+}

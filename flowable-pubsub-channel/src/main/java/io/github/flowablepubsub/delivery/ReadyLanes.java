@@ -1,0 +1,67 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.inbox.Lane;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** The lanes of one channel that wait for a worker, by priority. Guarded by {@link LaneQueue}. */
+final class ReadyLanes {
+    enum Priority {
+        /** A message has just arrived, was woken, or is to be retried. */
+        FRESH,
+        /** Found in the table by a sweep. */
+        BACKLOG,
+        /** A waiting message has expired, or is due for its alert. */
+        EXPIRY
+    }
+
+    /** Fresh lanes in a row, until the backlog gets a turn. Expired rows that stay behind join it with the next sweep. */
+    private static final int FRESH_IN_A_ROW = 3;
+
+    private final Map<Priority, Set<Lane>> byPriority = new EnumMap<>(Priority.class);
+    private int freshInARow;
+
+    /** Adds a lane, or raises its priority. */
+    void add(Lane lane, Priority priority) {
+        for (Priority other : Priority.values()) {
+            if (other.compareTo(priority) > 0) {
+                of(other).remove(lane);
+            } else if (of(other).contains(lane)) {
+                return;
+            }
+        }
+        of(priority).add(lane);
+    }
+
+    /** Whose turn it is. */
+    Priority next() {
+        if (!of(Priority.BACKLOG).isEmpty() && (of(Priority.FRESH).isEmpty() || freshInARow >= FRESH_IN_A_ROW)) {
+            return Priority.BACKLOG;
+        }
+        return of(Priority.FRESH).isEmpty() ? Priority.EXPIRY : Priority.FRESH;
+    }
+
+    Lane remove() {
+        Priority priority = next();
+        freshInARow = priority == Priority.FRESH && !of(Priority.BACKLOG).isEmpty() ? freshInARow + 1 : 0;
+        Lane lane = of(priority).iterator().next();
+        of(priority).remove(lane);
+        return lane;
+    }
+
+    /** Lanes that are offered from now on go before those that are here. */
+    void demoteFresh() {
+        of(Priority.BACKLOG).addAll(of(Priority.FRESH));
+        of(Priority.FRESH).clear();
+    }
+
+    int size() {
+        return byPriority.values().stream().mapToInt(Set::size).sum();
+    }
+
+    private Set<Lane> of(Priority priority) {
+        return byPriority.computeIfAbsent(priority, any -> new LinkedHashSet<>());
+    }
+}

@@ -1,0 +1,147 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Lane;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The threads that deliver from the queue, from one start of the relay to its stop. There are more while process steps block. */
+final class RelayWorkers {
+    /** Between two calls of {@link #resize}. */
+    static final Duration RESIZE_INTERVAL = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+    private static final Duration BASE_PAUSE = Duration.ofMillis(50);
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final int CALM_INTERVALS_UNTIL_SHRINKING = 10;
+
+    private final Concurrency concurrency;
+    private final LaneQueue queue;
+    private final InboxDelivery delivery;
+    private final Semaphore connections;
+    private final FailureStreak failures;
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final ExecutorService executor;
+
+    private int workers;
+    private int wanted;
+    private int calmIntervals;
+
+    RelayWorkers(
+            Concurrency concurrency,
+            LaneQueue queue,
+            InboxDelivery delivery,
+            Semaphore connections,
+            FailureStreak failures) {
+        this.concurrency = concurrency;
+        this.queue = queue;
+        this.delivery = delivery;
+        this.connections = connections;
+        this.failures = failures;
+        this.wanted = concurrency.minWorkers();
+        AtomicInteger number = new AtomicInteger();
+        this.executor =
+                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                    Thread thread = new Thread(task, "pubsub-relay-" + number.incrementAndGet());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+    }
+
+    /** Doubles the workers while work is due and half of them are blocked, and removes them one by one afterwards. Replaces dead ones. */
+    synchronized void resize(RunningDeliveries deliveries) {
+        if (2 * deliveries.blocked(threads) >= wanted) {
+            calmIntervals = 0;
+            if (queue.needsWorker()) {
+                wanted = Math.min(2 * wanted, concurrency.maxWorkers());
+            }
+        } else if (wanted > concurrency.minWorkers() && ++calmIntervals > CALM_INTERVALS_UNTIL_SHRINKING) {
+            wanted--;
+        }
+        while (workers < wanted && !executor.isShutdown()) {
+            executor.execute(Workers.surviving(this::work));
+            workers++;
+        }
+    }
+
+    /** Interrupts the workers, and waits so long for them. */
+    void stop(Duration timeout) throws InterruptedException {
+        synchronized (this) {
+            executor.shutdownNow();
+        }
+        var unused = executor.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized boolean isNeeded() {
+        if (workers > wanted || executor.isShutdown()) {
+            leave();
+            return false;
+        }
+        return true;
+    }
+
+    private synchronized void leave() {
+        if (threads.remove(Thread.currentThread())) {
+            workers--;
+        }
+    }
+
+    /** While the database is unavailable it backs off, so that it neither spins nor floods the log. */
+    private void work() {
+        threads.add(Thread.currentThread());
+        try {
+            int failed = 0;
+            while (isNeeded()) {
+                Lane lane = queue.take(IDLE);
+                Duration backoff = BASE_PAUSE.multipliedBy(2L << Math.min(failed, 6));
+                if (lane != null && !deliver(lane, backoff)) {
+                    failed++;
+                    TimeUnit.MILLISECONDS.sleep(backoff.toMillis());
+                } else if (lane != null) {
+                    failed = 0;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            leave();
+        }
+    }
+
+    private boolean deliver(Lane lane, Duration backoff) {
+        InboxDelivery.Next next = InboxDelivery.Next.in(backoff);
+        connections.acquireUninterruptibly();
+        try {
+            next = delivery.deliver(lane);
+            queue.visited(lane.channel(), next.wasEmpty());
+            failures.succeeded();
+            return true;
+        } catch (RuntimeException | Error e) {
+            failures.failed(e);
+            log.warn(
+                    "Can't work on the messages of key {} in channel {}; trying again in {}: {}",
+                    Keys.printable(lane.orderKey()),
+                    lane.channel(),
+                    backoff,
+                    DatabaseFailures.summary(e));
+            log.debug("Failure of the relay", e);
+            return false;
+        } finally {
+            connections.release();
+            queue.release(lane, next.after());
+            if (!executor.isShutdown()) {
+                var unused = Thread.interrupted(); // a process's own step may have set it
+            }
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.common.primitives.Longs;
+import io.github.flowablepubsub.correlation.Receivers;
+import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.InboxRow;
+import io.github.flowablepubsub.inbox.Keys;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Watches the deliveries that run on this node: counts blocked ones, reports stuck ones, and times them out. Thread safe. */
+public final class RunningDeliveries {
+    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+
+    /**
+     * A delivery counts as blocked after so many times the time that claiming its message took. A busy processor or a slow database slows
+     * both, and more workers would not help there.
+     */
+    private static final int CLAIMS_UNTIL_BLOCKED = 15;
+
+    private static final Duration BLOCKED_EARLIEST = Duration.ofMillis(30);
+    private static final Duration BLOCKED_LATEST = Duration.ofSeconds(1);
+
+    private final Set<Running> all = ConcurrentHashMap.newKeySet();
+    private final Duration stuckAfter;
+    private final Duration timeout;
+
+    /** A timeout of zero is none. */
+    public RunningDeliveries(Duration stuckAfter, Duration timeout) {
+        this.stuckAfter = stuckAfter;
+        this.timeout = timeout;
+    }
+
+    /** Within the delivery's engine command, on its thread. */
+    Running begin(InboxRow row, Duration claim) {
+        Running running = new Running(row, claim);
+        all.add(running);
+        return running;
+    }
+
+    /** Counts those of these threads that wait for something else than the processor or the database. */
+    int blocked(Set<Thread> threads) {
+        return (int) all.stream()
+                .filter(running -> threads.contains(running.thread) && running.exceeds(running.blockedAfter))
+                .count();
+    }
+
+    /** Call it several times a second; it needs no database. */
+    void watch() {
+        for (Running running : all) {
+            if (!running.stuck && running.exceeds(stuckAfter)) {
+                running.reportStuck();
+            }
+            if (!timeout.isZero() && running.exceeds(timeout)) {
+                running.interrupt();
+            }
+        }
+    }
+
+    /** Longest first. */
+    public List<StuckDelivery> stuck() {
+        return all.stream()
+                .filter(running -> running.stuck)
+                .map(Running::describe)
+                .sorted(Comparator.comparing(StuckDelivery::running).reversed())
+                .toList();
+    }
+
+    /** Has no cause: an interruption in the chain would count as the node's shutdown, and be retried without a limit. */
+    static final class DeliveryTimeoutException extends FlowableException {
+        private static final long serialVersionUID = 1L;
+
+        DeliveryTimeoutException(Duration timeout) {
+            super("The delivery exceeded flowable.pubsub.relay.delivery-timeout of " + timeout);
+            setLogged(false);
+        }
+    }
+
+    final class Running {
+        private final InboxRow row;
+        private final Duration blockedAfter;
+        private final long start = System.nanoTime();
+        private final Thread thread = Thread.currentThread();
+        private final EntityCache entities = Context.getCommandContext().getSession(EntityCache.class);
+        private volatile boolean stuck;
+        private volatile @Nullable String activity;
+        private boolean inProcess;
+        private boolean timedOut;
+
+        private Running(InboxRow row, Duration claim) {
+            this.row = row;
+            this.blockedAfter = Duration.ofNanos(Longs.constrainToRange(
+                    claim.toNanos() * CLAIMS_UNTIL_BLOCKED, BLOCKED_EARLIEST.toNanos(), BLOCKED_LATEST.toNanos()));
+        }
+
+        /** Runs the process under the timeout. A step that ignores the interrupt keeps its lane locked, and fails when it returns. */
+        <T> T withTimeout(Supplier<T> process) {
+            synchronized (this) {
+                inProcess = true;
+            }
+            try {
+                return process.get();
+            } finally {
+                leaveProcess();
+            }
+        }
+
+        private synchronized void leaveProcess() {
+            inProcess = false;
+            if (timedOut) {
+                var unused = Thread.interrupted(); // the rollback must not see it
+                throw new DeliveryTimeoutException(timeout);
+            }
+        }
+
+        private synchronized void interrupt() {
+            if (inProcess && !timedOut) {
+                timedOut = true;
+                thread.interrupt();
+            }
+        }
+
+        void end() {
+            all.remove(this);
+        }
+
+        private Duration elapsed() {
+            return Duration.ofNanos(System.nanoTime() - start);
+        }
+
+        private boolean exceeds(Duration limit) {
+            return elapsed().compareTo(limit) > 0;
+        }
+
+        private void reportStuck() {
+            try {
+                activity = Receivers.lastActivity(entities);
+            } catch (RuntimeException e) {
+                log.debug("The delivering thread changes its entities just now", e);
+            }
+            String stack = Stream.of(thread.getStackTrace())
+                    .map(frame -> "\n\tat " + frame)
+                    .collect(Collectors.joining());
+            log.warn(
+                    "Delivery stuck for more than {} at activity {} ({}). Later messages of its key wait. Make the step"
+                            + " asynchronous, or set flowable.pubsub.relay.delivery-timeout. Thread {}:{}",
+                    stuckAfter,
+                    Keys.printable(activity),
+                    row.describe(),
+                    thread.getName(),
+                    stack);
+            stuck = true;
+        }
+
+        private StuckDelivery describe() {
+            var message = new InboxEvent.Message(
+                    row.lane().channel(), row.id(), row.messageId(), row.eventKey(), row.correlationKey());
+            return new StuckDelivery(message, activity, elapsed(), thread.getName());
+        }
+    }
+}

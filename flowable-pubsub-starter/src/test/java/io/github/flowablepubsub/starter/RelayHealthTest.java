@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** What health and metrics report of a node that runs, but does not deliver. */
+class RelayHealthTest {
+    private final TestApp testApp = new TestApp();
+
+    @AfterEach
+    void stop() {
+        testApp.close();
+    }
+
+    private static HealthView health(ConfigurableApplicationContext app) {
+        return new HealthView(app.getBean("flowablePubSubHealthIndicator"));
+    }
+
+    private static Double gauge(ConfigurableApplicationContext app, String name, String... tags) {
+        Gauge gauge = app.getBean(MeterRegistry.class)
+                .find("flowable.pubsub." + name)
+                .tags(tags)
+                .gauge();
+        return gauge == null ? null : gauge.value();
+    }
+
+    @Test
+    void aRelayThatKeepsFailingIsDown() {
+        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.sweep-interval=200ms")) {
+            JdbcTemplate sql = app.getBean(JdbcTemplate.class);
+            sql.execute("alter table FLW_PUBSUB_INBOX rename column FAILED_SINCE_ to GONE_");
+            testApp.server.publish("rueckmeldungen", "{\"auftragId\": \"1\"}");
+            await().until(() -> health(app).status().equals("DOWN"));
+            assertThat(health(app).details().toString()).contains("the relay keeps failing", "FAILED_SINCE_");
+            assertThat(gauge(app, "relay.up")).isZero();
+
+            sql.execute("alter table FLW_PUBSUB_INBOX rename column GONE_ to FAILED_SINCE_");
+            await().until(() -> health(app).status().equals("UP"));
+        }
+    }
+
+    @Test
+    void stuckDeliveriesAreCountedAndTheRelayGrowsByDefault() {
+        CountDownLatch service = new CountDownLatch(1);
+        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=2s")) {
+            app.getBeanFactory().registerSingleton("service", (JavaDelegate)
+                    execution -> Uninterruptibles.awaitUninterruptibly(service));
+            app.getBean(RepositoryService.class)
+                    .createDeployment()
+                    .addString(
+                            "p.bpmn20.xml",
+                            Models.chain(
+                                    "slow",
+                                    Models.catchEvent("wait", "auftragAbgeschlossen"),
+                                    Models.service("bill", "service")))
+                    .deploy();
+            for (int i = 0; i < 6; i++) {
+                app.getBean(RuntimeService.class).startProcessInstanceByKey("slow", Map.of("auftragId", "A" + i));
+                testApp.server.publish("rueckmeldungen", "{\"auftragId\": \"A" + i + "\"}");
+            }
+            await().untilAsserted(
+                            () -> assertThat(gauge(app, "deliveries.stuck")).isEqualTo(6));
+            assertThat(health(app).details().toString()).contains("stuck deliveries: 6", "activity bill");
+            service.countDown();
+        }
+    }
+
+    @Test
+    void aDeployedChannelThatCannotBeUsedIsReportedAsDown() {
+        String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        String deployment;
+        try (var app = testApp.run(database, "--gone=other-sub")) {
+            deployment = app.getBean(EventRepositoryService.class)
+                    .createDeployment()
+                    .addChannelDefinition("c.channel", Models.channel("broken", "${gone}", "{}", Lab.FIXED, ""))
+                    .deploy()
+                    .getId();
+        }
+        try (var app = testApp.run(AlarmsTest.Prometheus.class, database)) {
+            assertThat(gauge(app, "consumer.up", "channel", "broken")).isZero();
+            assertThat(gauge(app, "consumer.paused", "channel", "auftragRueckmeldungen"))
+                    .isZero();
+            app.getBean(EventRepositoryService.class).deleteDeployment(deployment);
+            await().until(() -> gauge(app, "consumer.up", "channel", "broken") == null);
+        }
+    }
+}
