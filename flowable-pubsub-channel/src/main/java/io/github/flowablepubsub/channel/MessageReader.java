@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.channel;
 
 import com.google.common.collect.ForwardingMap;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.Decoder;
@@ -10,7 +9,6 @@ import io.github.flowablepubsub.reading.FlowableJson;
 import io.github.flowablepubsub.reading.Limits;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
-import io.github.flowablepubsub.reading.UnreadableException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,10 +92,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             }
             return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), channel, message, null);
         } catch (RuntimeException | StackOverflowError e) {
-            // A truncated body ends in the same exceptions as a broken connection.
-            if (!(e instanceof UnreadableException) && DatabaseFailures.isDatabasesFault(e)) {
-                throw e;
-            }
+
             return ReadFailures.unreadable(e);
         }
     }

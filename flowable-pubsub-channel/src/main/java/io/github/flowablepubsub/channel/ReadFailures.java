@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.reading.UnreadableException;
@@ -16,7 +17,7 @@ final class ReadFailures {
 
     private ReadFailures() {}
 
-    /** Describes the failure, or throws the error of the JVM or the class path that caused it. */
+    /** Describes the failure, or throws it if the JVM, the class path or the database caused it. */
     static Reading.Unreadable unreadable(Throwable failure) {
         List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
@@ -29,6 +30,12 @@ final class ReadFailures {
             } else if (cause instanceof UnreadableException) {
                 summary = String.valueOf(cause.getMessage());
             }
+        }
+        // A truncated body ends in the same exceptions as a broken connection.
+        if (failure instanceof RuntimeException e
+                && causes.stream().noneMatch(UnreadableException.class::isInstance)
+                && DatabaseFailures.isDatabasesFault(e)) {
+            throw e;
         }
         String details = causes.stream()
                 .filter(cause -> !(cause instanceof UnreadableException))

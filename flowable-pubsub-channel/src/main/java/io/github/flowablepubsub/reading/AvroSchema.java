@@ -1,16 +1,24 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.io.ByteSource;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
 /** An Avro schema. Avro is optional: only this class and {@link AvroWalk} refer to it. */
 final class AvroSchema extends TopicSchema {
+    private static final Pattern SMALL_WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,7}\\.0+");
+
     private final Schema writer;
 
     /** The writer's schema with the names that the reader's aliases give. */
@@ -74,9 +82,35 @@ final class AvroSchema extends TopicSchema {
     TreeSource json(JsonSource body, Limits limits) {
         body.checkAsTree(limits, 1); // the library buffers fields that are out of order
 
+        json(ByteSource.wrap(withPlainFractions(body))).accept(new TreeVisitor(limits));
+        return json(body.text().asByteSource(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Avro reads an int that has a decimal point by way of a float, so 1.00000001 becomes 1. In this copy all such numbers are 0.5,
+     * which it refuses for int and long.
+     */
+    private static byte[] withPlainFractions(JsonSource body) {
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        try (JsonParser in = body.syntax().createParser(body.text().openStream());
+                JsonGenerator out = body.syntax().createGenerator(copy)) {
+            while (in.nextToken() != null) {
+                if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                        && !SMALL_WHOLE_NUMBER.matcher(in.getText()).matches()) {
+                    out.writeNumber(0.5);
+                } else {
+                    out.copyCurrentEvent(in);
+                }
+            }
+        } catch (IOException e) {
+            throw mismatch("Avro", e);
+        }
+        return copy.toByteArray();
+    }
+
+    private TreeSource json(ByteSource body) {
         return visitor -> {
-            try (InputStream text =
-                    body.text().asByteSource(StandardCharsets.UTF_8).openStream()) {
+            try (InputStream text = body.openStream()) {
                 new AvroWalk(DecoderFactory.get().jsonDecoder(writer, text), readerRecords, visitor)
                         .value(null, renamed);
             } catch (IOException | RuntimeException e) {

@@ -1,4 +1,6 @@
 package io.github.flowablepubsub.reading;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A Protobuf message type. */
 final class ProtobufSchema extends TopicSchema {
+    private static final Pattern LONG_NUMBER = Pattern.compile("[\\p{Nd}.eE+-]{10000,}+");
+
     private final Descriptor type;
 
     private ProtobufSchema(Descriptor type) {
@@ -92,6 +96,7 @@ final class ProtobufSchema extends TopicSchema {
     TreeSource json(JsonSource body, Limits limits) {
         body.checkAsTree(limits, 3); // the library holds a Gson tree, builders and the message at once
 
+        refuseLongNumbers(body, limits);
         try (Reader text = body.text().openStream()) {
             DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
             JsonFormat.parser().merge(text, message);
@@ -99,5 +104,17 @@ final class ProtobufSchema extends TopicSchema {
         } catch (IOException | RuntimeException e) {
             throw mismatch("Protobuf", e);
         }
+    }
+
+    /** The library parses numbers in quotes, in a time that grows with the square of their length. */
+    private static void refuseLongNumbers(JsonSource body, Limits limits) {
+        body.accept(new TreeVisitor(limits) {
+            @Override
+            void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
+                if (LONG_NUMBER.matcher(text.get()).matches()) {
+                    throw new UnreadableException("A quoted number in the body is too long; fix the publisher");
+                }
+            }
+        });
     }
 }

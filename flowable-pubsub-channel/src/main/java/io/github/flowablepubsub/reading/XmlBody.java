@@ -55,11 +55,15 @@ final class XmlBody extends Body {
 
     @Override
     Map<Location, Value> find(Collection<Location> locations) {
-        Document document = documentFor(locations);
+        List<Location> simple = locations.stream()
+                .filter(location -> XmlPath.parse(location.path()) != null)
+                .toList();
+        Document excerpt = documentFor(simple);
+        Document forXPath = parser == null || simple.size() == locations.size() ? excerpt : parser.withoutPrefixes();
         valid = true;
         Map<Location, Value> found = new HashMap<>();
         for (Location location : locations) {
-            List<Node> nodes = select(document, location.path());
+            List<Node> nodes = select(simple.contains(location) ? excerpt : forXPath, location.path());
             String child = location.child();
             if (child != null && nodes.size() > 1) {
                 throw new UnreadableException(
@@ -68,10 +72,19 @@ final class XmlBody extends Body {
                 nodes = XmlPath.step(nodes.get(0), child);
             }
             if (!nodes.isEmpty()) {
-                found.put(location, XmlValues.of(nodes, location));
+                found.put(location, withinLimits(XmlValues.of(nodes, location)));
             }
         }
         return found;
+    }
+
+    private Value withinLimits(Value value) {
+        return new Value(value.kind(), value.text(), () -> {
+            if (parser != null) {
+                parser.checkRoomForJson();
+            }
+            return value.json().get();
+        });
     }
 
     private Document documentFor(Collection<Location> locations) {

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
@@ -24,6 +25,7 @@ final class XmlExcerpt extends DefaultHandler2 {
     private final Set<String> names = new HashSet<>();
     private final StringBuilder text = new StringBuilder();
     private final @Nullable Document document;
+    private final UnaryOperator<String> rename;
     private @Nullable Node current;
     private int skippedDepth;
     private boolean inText;
@@ -31,10 +33,14 @@ final class XmlExcerpt extends DefaultHandler2 {
     private long tokens;
     private long keptTokens;
 
-    /**
-     * @param document receives the excerpt; null to count only
-     */
-    XmlExcerpt(List<XmlPath> paths, Limits limits, @Nullable Document document) {
+    /** Only counts. */
+    XmlExcerpt(List<XmlPath> paths, Limits limits) {
+        this(paths, limits, null, UnaryOperator.identity());
+    }
+
+    /** Copies into the document, with each element's name passed through {@code rename}. */
+    XmlExcerpt(List<XmlPath> paths, Limits limits, @Nullable Document document, UnaryOperator<String> rename) {
+        this.rename = rename;
         this.paths = paths;
         this.limits = limits;
         this.document = document;
@@ -55,7 +61,7 @@ final class XmlExcerpt extends DefaultHandler2 {
             countName(attributes.getQName(i));
         }
         if (skippedDepth == 0 && document != null) {
-            Element element = document.createElement(name);
+            Element element = document.createElement(rename.apply(name));
             for (int i = 0; i < attributes.getLength(); i++) {
                 element.setAttribute(attributes.getQName(i), attributes.getValue(i));
             }
@@ -100,6 +106,10 @@ final class XmlExcerpt extends DefaultHandler2 {
     public void processingInstruction(String target, String data) {
         countName(target);
         countOtherNode();
+    }
+
+    long keptTokens() {
+        return keptTokens;
     }
 
     /** In a whole document it is a node, and splits a text in two. */

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
@@ -31,9 +32,11 @@ final class XmlParser {
 
     private static final Pattern DECLARES_UTF_16 = Pattern.compile("(?i)<\\?xml[^>]*encoding\\s*=\\s*[\"']utf-16");
     private static final int MAX_DECLARATION = 200;
+    private static final List<XmlPath> EVERYTHING = List.of(new XmlPath(List.of()));
 
     private final byte[] body;
     private final Limits limits;
+    private long documentTokens;
 
     XmlParser(byte[] body, Limits limits) {
         this.body = body;
@@ -42,22 +45,44 @@ final class XmlParser {
 
     /** A document with the targets of these paths and their ancestors. */
     Document excerpt(List<XmlPath> paths) {
+        return copy(paths, UnaryOperator.identity());
+    }
+
+    /** The whole document with local element names. The JDK's XPath ignores prefixes on some axes only. */
+    Document withoutPrefixes() {
+        return copy(EVERYTHING, XmlPath::localName);
+    }
+
+    private Document copy(List<XmlPath> paths, UnaryOperator<String> rename) {
         if (body.length > limits.maxTreeTokens()) {
-            scan(new XmlExcerpt(paths, limits, null)); // so that a body past the limit allocates nothing
+            XmlExcerpt count = new XmlExcerpt(paths, limits); // so that a body past the limit allocates nothing
+            scan(count);
+            limits.checkTreeTokens(documentTokens + count.keptTokens());
         }
         Document document = builder().newDocument();
         document.setStrictErrorChecking(false); // the parser has checked the names
-        scan(new XmlExcerpt(paths, limits, document));
+        load(new XmlExcerpt(paths, limits, document, rename));
         return document;
     }
 
     Document whole() {
-        scan(new XmlExcerpt(List.of(new XmlPath(List.of())), limits, null));
+        load(new XmlExcerpt(EVERYTHING, limits));
         try {
             return builder().parse(input());
         } catch (IOException | SAXException e) {
             throw malformed(e);
         }
+    }
+
+    /** While elements are converted to JSON, both trees are in memory. */
+    void checkRoomForJson() {
+        limits.checkTreeTokens(2 * documentTokens);
+    }
+
+    private void load(XmlExcerpt excerpt) {
+        scan(excerpt);
+        documentTokens += excerpt.keptTokens();
+        limits.checkTreeTokens(documentTokens);
     }
 
     void scan(DefaultHandler2 handler) {
