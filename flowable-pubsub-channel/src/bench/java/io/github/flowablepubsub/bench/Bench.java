@@ -28,6 +28,7 @@ public final class Bench {
         programs.put("snapshot", SnapshotBench::run);
         programs.put("idle", IdleBench::run);
         programs.put("send", SendBench::run);
+        programs.put("read", server -> ReadBench.run());
         return programs;
     }
 

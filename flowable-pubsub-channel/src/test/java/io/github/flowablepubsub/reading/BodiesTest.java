@@ -1,0 +1,284 @@
+package io.github.flowablepubsub.reading;
+
+import static io.github.flowablepubsub.reading.ReaderLab.gzip;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.channel.Reading;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.flowable.eventregistry.api.InboundEventFilter;
+import org.flowable.eventregistry.api.InboundEventPayloadExtractor;
+import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
+import org.flowable.eventregistry.model.EventModel;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Mapping, limits and beans, for JSON, XML and raw bodies. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BodiesTest {
+    private static final String XML = "'deserializerType': 'xml'";
+
+    private final ReaderLab lab = new ReaderLab();
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            a:string | 'fields': {'a': '/l/1/x~1y'} | {'l': [{'x/y': 1}, {'x/y': 2}]} | {a=2}
+            a:string | 'root': '/0' | [{'a': 1}] | {a=1}
+            a:json b:long | 'fields': {'b': '/a/b'} | {'a': {'b': 2, 'c': 1.10}} | {a={'b':2,'c':1.10}, b=2}
+            a:string b:string | 'root': '/d' | {'a': 0, 'd': {'b': 1}} | {b=1}
+            a:string b:string | 'root': '/d' | {'d': {'a': 0}, 'd': {'b': 1}} | {b=1}
+            a:string | 'root': '/d', 'events': {'EVENT': {'root': '/'}} | {'a': 1, 'd': {'a': 2}} | {a=1}
+            a:string | 'fields': {'a': 'attribute:a'} | {'a': 1} | {}
+            a::full | 'fields': {'a': '/d'} | {'d': [1]} | {a=[1]}
+            a::full | 'root': '/d' | [1] | {a=[1]}
+            a: b: | `` | {'a': 1.0, 'b': [1]} | {a=1.0, b=[1]}
+            a:integer | `` | {'a': ''} | {a=null}
+            a:string | 'root': '/d' | {'d': 'e30='} | mapping.root /d is a text
+            a:string | 'root': '/d' | 42 | The body is a number
+            a:json | `` | {'a': [1e999999999]} | exponent
+            a:string | `` | {'a': 1, 'unused': [1,]} | not valid JSON at line 1
+            """)
+    void jsonBodies(String fields, String mapping, String body, String expected) {
+        assertThat(lab.channel(fields, "'mapping': {" + mapping + "}")
+                        .read(body)
+                        .text())
+                .contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            a:string | 'root': '/o/d' | <o><a>0</a><d><a>1</a></d></o> | {a=1}
+            a:string | 'fields': {'a': '/p:o/d/@id'} | <q:o xmlns:q='u'><q:d id='1'/></q:o> | {a=1}
+            a:string | 'fields': {'a': '//d[@k=2]'} | <q:o xmlns:q='u'><q:d k='1'>x</q:d><q:d k='2'>y</q:d></q:o> | {a=y}
+            a:string | 'fields': {'a': '/o/text()'} | <o>1<![CDATA[2]]>3</o> | {a=123}
+            a:integer | 'fields': {'a': 'count(/o/d)'} | <o><d/><d/></o> | {a=2}
+            a:string | 'fields': {'a': '/o/d'} | <o><d>1</d><d>2</d></o> | several XML elements
+            a:string | 'root': '/o/d' | <o><d/><d/></o> | matches several
+            a:string | `` | <o><x:a>1</x:a><a>2</a></o> | {a=2}
+            a:string | `` | <o><x:a>1</x:a><y:a>2</y:a></o> | several XML elements
+            a:string | `` | <o><a><b>2</b><c>15</c></a></o> | several XML elements
+            a:string | `` | <o><a>very <b>good</b></a></o> | {a=very good}
+            a:json | `` | <o><a>very <b>good</b></a></o> | mixes text and elements
+            a:json | `` | <o><a u='kg'>1</a><a>2</a></o> | {a=[{'@u':'kg','#text':'1'},'2']}
+            a:string b:boolean | `` | <o><a xsi:nil='true'/><b>0</b></o> | {a=null, b=false}
+            """)
+    void xmlBodies(String fields, String mapping, String body, String expected) {
+        assertThat(lab.channel(fields, XML + ", 'mapping': {" + mapping + "}")
+                        .read(body)
+                        .text())
+                .contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'mapping': {'root': 'data'} | mapping.root: must be a JSON pointer
+            'mapping': {'feilds': {}} | did you mean mapping.fields
+            'mapping': {'fields': {'a': 'attribute:'}} | needs the attribute
+            'deserializerType': 'xml', 'mapping': {'fields': {'a': '/o['}} | must be an XPath
+            'deserializerType': 'xml', 'mapping': {'fields': {'a': '//p:a'}} | mapping.fields.a
+            'deserializerType': 'raw', 'mapping': {'root': '/a'} | raw body
+            'deserializerType': 'avro' | schema: is missing
+            'deserializerType': 'avro', 'schema': {'resource': 'gone.avsc'} | not on the class path
+            'deserializerType': 'protobuf', 'schema': {'resource': 'schemas/order.avsc'} | --descriptor_set_out
+            'deserializerType': 'protobuf', 'schema': {'className': 'java.lang.String'} | not a generated class
+            """)
+    void refusedChannels(String options, String expected) {
+        assertThatThrownBy(() -> lab.channel("a:string", options)).hasStackTraceContaining(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            json | maxDepth | 2 | {'x': []} | {'x': [[]]}
+            json | maxTokens | 6 | {'x': [1]} | {'x': [1, 2]}
+            json | maxTreeTokens | 3 | {'a': [1], 'x': [1, 2]} | {'a': [1, 2]}
+            xml | maxDepth | 2 | <o><x/></o> | <o><x><x/></x></o>
+            xml | maxTokens | 4 | <o><x/></o> | <o><x/><x/></o>
+            xml | maxTreeTokens | 8 | <o><a/><x/></o> | <o><a><x/></a></o>
+            """)
+    void limitsAreConfigurable(String format, String limit, int value, String within, String past) {
+        var channel = lab.channel(
+                "a:json",
+                "'deserializerType': '%s', 'consumer': {'limits': {'%s': %d}}".formatted(format, limit, value));
+        assertThat(channel.read(within).parked()).isFalse();
+        assertThat(channel.read(past).problem()).contains("consumer.limits." + limit + " is " + value);
+    }
+
+    private ReaderLab.Channel filtered(String fields, InboundEventFilter<Object> filter) {
+        String name = "filter" + lab.beans.size();
+        lab.beans.put(name, filter);
+        return lab.channel(fields, "'eventFilterDelegateExpression': '${" + name + "}'");
+    }
+
+    @Test
+    void defaultLimitsStopMillionsOfObjects() {
+        var channel = filtered("k:string", (key, message) -> message.getPayload() != null);
+        assertThat(channel.read("{'k': 1, 'x': [" + "{},".repeat(3_000_000) + "{}]}")
+                        .problem())
+                .contains("maxTokens");
+        assertThat(channel.read("{'k': 1, 'x': [" + "{},".repeat(2_000_000) + "{}]}")
+                        .problem())
+                .contains("maxTreeTokens");
+    }
+
+    @Test
+    void nineMegabytesOfLineItemsPass() {
+        String body = "{'items':[" + "{'sku':'A-12345','qty':2,'price':19.90},".repeat(225_000) + "{}]}";
+        assertThat(lab.channel("all::full", "").read("\uFEFF" + body).text().equals("{all=" + body + "}"))
+                .isTrue();
+    }
+
+    @Test
+    void gzipIsLimitedAndVerified() {
+        var channel = lab.channel("a:string", "");
+        assertThat(channel.read(gzip(new byte[17 << 20])).problem()).contains("maxInflatedBytes");
+        byte[] whole = gzip("{}".getBytes(UTF_8));
+        assertThat(channel.read(Arrays.copyOf(whole, whole.length - 1)).problem())
+                .contains("truncated");
+    }
+
+    @Test
+    void rawBodiesAreTextOrBytes() {
+        var channel = lab.channel("all::full bytes:bytes:full", "'deserializerType': 'raw'");
+        assertThat(channel.read(gzip(new byte[] {'a'})).values())
+                .containsEntry("all", "a")
+                .containsEntry("bytes", new byte[] {'a'});
+        assertThat(channel.read(new byte[] {-1}).values()).containsEntry("all", new byte[] {-1});
+    }
+
+    @Test
+    void errorsOfTheJvmAreNotTheMessagesFault() {
+        for (Error error : List.of(new OutOfMemoryError(), new NoSuchMethodError())) {
+            var bare = filtered("a:string", (key, message) -> {
+                throw error;
+            });
+            var wrapped = filtered("a:string", (key, message) -> {
+                throw new IllegalStateException(error);
+            });
+            assertThatThrownBy(() -> bare.read("{}")).isSameAs(error);
+            assertThatThrownBy(() -> wrapped.read("{}")).isSameAs(error);
+        }
+    }
+
+    @Test
+    void loggedTextsQuoteNoValues() {
+        var failing = filtered("a:string", (key, message) -> {
+            throw new IllegalStateException("secret");
+        });
+        assertThat(failing.read("{}").problem()).doesNotContain("secret");
+        assertThat(failing.read("secret").problem()).doesNotContain("secret");
+        Reading nested = lab.channel("orderId:string:key", "")
+                .read("{'secret@example.com': {'order_id': 1}}")
+                .reading();
+        assertThat(nested.toString()).contains("/*/order_id exists; set mapping.fields.orderId");
+    }
+
+    @Test
+    void fieldsComeFromTheTreeThatAFilterHasChanged() {
+        var channel = filtered("a:string b:string", (key, message) -> {
+            Iterator<?> members = ((Iterable<?>) message.getPayload()).iterator();
+            members.next();
+            members.remove();
+            return true;
+        });
+        assertThat(channel.read("{'a': 1, 'b': 2.50}").text()).isEqualTo("{b=2.50}");
+    }
+
+    @Test
+    void deadLetterAttributesBecomeFields() {
+        var channel = lab.channel(
+                "a:integer b:string c:string d:string",
+                "'deadLetterSourceDeliveryCountOutputName': 'a', 'deadLetterSourceSubscriptionOutputName': 'b',"
+                        + "'deadLetterSourceSubscriptionProjectOutputName': 'c',"
+                        + "'deadLetterSourceTopicPublishTimeOutputName': 'd'");
+        String prefix = "CloudPubSubDeadLetterSource";
+        Map<String, String> attributes = Map.of(
+                prefix + "DeliveryCount",
+                "5",
+                prefix + "Subscription",
+                "sub",
+                prefix + "SubscriptionProject",
+                "shop",
+                prefix + "TopicPublishTime",
+                "2026-01-01T00:00:00Z");
+        assertThat(channel.read(new byte[0], attributes).values())
+                .isEqualTo(Map.of("a", 5, "b", "sub", "c", "shop", "d", "2026-01-01T00:00:00Z"));
+    }
+
+    @Test
+    void theEnginesExtractorSuppliesMissingFields() {
+        Object extractor = Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {InboundEventPayloadExtractor.class},
+                (proxy, method, arguments) -> List.of(
+                        new EventPayloadInstanceImpl(((EventModel) arguments[0]).getPayload("b"), "extracted")));
+        lab.registry.setInboundEventPayloadExtractorsByChannelType(
+                Map.of("pubsub", (InboundEventPayloadExtractor<?>) extractor));
+        try {
+            assertThat(lab.channel("a:string b:string", "").read("{'a': 1}").text())
+                    .isEqualTo("{a=1, b=extracted}");
+        } finally {
+            lab.registry.setInboundEventPayloadExtractorsByChannelType(Map.of());
+        }
+    }
+
+    @Test
+    void flowable8sValueTransformerIsApplied() throws ReflectiveOperationException {
+        Method setter = Stream.of(lab.registry.getClass().getMethods())
+                .filter(method -> method.getName().equals("setJsonPayloadValueTransformer"))
+                .findFirst()
+                .orElse(null);
+        Assumptions.assumeTrue(setter != null, "Flowable 8 only");
+        Object stock = lab.registry
+                .getClass()
+                .getMethod("getJsonPayloadValueTransformer")
+                .invoke(lab.registry);
+        setter.invoke(
+                lab.registry,
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        setter.getParameterTypes(),
+                        (proxy, method, arguments) -> arguments[1].equals("integer")
+                                ? method.invoke(stock, arguments)
+                                : arguments[1] + " " + arguments[0]));
+        try {
+            var channel = lab.channel("a:string b:money n:integer", "");
+            assertThat(channel.read("{'a': [1], 'b': 2.50, 'n': 3}").text())
+                    .isEqualTo("{a=string [1], b=money 2.50, n=3}");
+            assertThat(channel.read("{'n': 'many'}").problem()).contains("Field n");
+        } finally {
+            setter.invoke(lab.registry, stock);
+        }
+    }
+}

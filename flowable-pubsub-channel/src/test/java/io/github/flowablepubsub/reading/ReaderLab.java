@@ -1,0 +1,153 @@
+package io.github.flowablepubsub.reading;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.EventDefinitions;
+import io.github.flowablepubsub.channel.MessageReader;
+import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.cfg.StandaloneEventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigurator;
+
+/** A real engine whose channels are given messages directly, without Pub/Sub and the inbox. */
+public final class ReaderLab implements AutoCloseable {
+    final EventRegistryEngineConfiguration registry = new StandaloneEventRegistryEngineConfiguration();
+    final Map<Object, Object> beans = new HashMap<>();
+    private final PubSubServer server = PubSubServer.start();
+    private final ChannelRegistry channels = new ChannelRegistry(name -> name);
+    private final Node node;
+    private final MessageReader reader;
+    private int deployed;
+
+    public ReaderLab() {
+        registry.setBeans(beans);
+        node = Node.start(
+                TestDatabase.H2.create(), Node.settings(server.endpoint()).setAutoStart(false), engine -> {
+                    engine.setAsyncExecutorActivate(false);
+                    engine.setEventRegistryConfigurator(
+                            new EventRegistryEngineConfigurator().setEventEngineConfiguration(registry));
+                });
+        reader = new MessageReader(new EventDefinitions(registry), new DelegateExpressions(registry));
+    }
+
+    /** Single quotes stand for double ones. */
+    static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    static byte[] gzip(byte[] content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(content);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** An event file of fields such as {@code id:string:key all::full job:string:header}. */
+    static String event(String key, String fields) {
+        List<String> payload = new ArrayList<>();
+        for (String field : fields.split(" ", -1)) {
+            String[] parts = field.split(":", -1);
+            String type = parts[1].isEmpty() ? "" : "'type': '" + parts[1] + "', ";
+            payload.add("{'name': '%s', %s'correlationParameter': %s, 'header': %s, 'isFullPayload': %s}"
+                    .formatted(
+                            parts[0],
+                            type,
+                            field.contains(":key"),
+                            field.contains(":header"),
+                            field.contains(":full")));
+        }
+        return json("{'key': '%s', 'payload': %s}".formatted(key, payload));
+    }
+
+    /** Deploys a channel with an event of its own, whose key replaces {@code EVENT} in the options. */
+    public Channel channel(String fields, String options) {
+        String key = "c" + ++deployed;
+        String more = options.isEmpty() ? "" : ", " + json(options).replace("EVENT", key);
+        node.deployEvents(Map.of(
+                key + ".event",
+                event(key, fields),
+                key + ".channel",
+                Models.channel(key, key + "-sub", "{}", json("{'fixedValue': '" + key + "'}"), more)));
+        channels.reconcile(registry);
+        return new Channel(reader, channels.find(new ChannelId(key, "")).orElseThrow());
+    }
+
+    /** A deployed channel. */
+    public record Channel(MessageReader reader, RegisteredChannel registered) {
+        static Incoming message(byte[] body, Map<String, String> attributes) {
+            return new Incoming(body, attributes, "1", null, OffsetDateTime.parse("2026-01-01T00:00Z"));
+        }
+
+        public Result read(byte[] body, Map<String, String> attributes) {
+            return new Result(reader.read(registered, message(body, attributes)));
+        }
+
+        Result read(byte[] body) {
+            return read(body, Map.of());
+        }
+
+        Result read(String body) {
+            return read(json(body).getBytes(UTF_8));
+        }
+    }
+
+    /** What was read. */
+    public record Result(Reading reading) {
+        public Map<String, Object> values() {
+            assertThat(reading).isInstanceOf(Reading.Events.class);
+            Map<String, Object> values = new LinkedHashMap<>();
+            ((Reading.Events) reading)
+                    .events()
+                    .get(0)
+                    .getPayloadInstances()
+                    .forEach(field -> values.put(field.getDefinitionName(), field.getValue()));
+            return values;
+        }
+
+        /** The part of the error that is logged. */
+        String problem() {
+            assertThat(reading).isInstanceOf(Reading.Unreadable.class);
+            String error = ((Reading.Unreadable) reading).error();
+            return error.substring(0, error.indexOf(Reason.MESSAGES));
+        }
+
+        boolean parked() {
+            return reading instanceof Reading.Unreadable;
+        }
+
+        /** The values, or the problem, with single quotes. */
+        String text() {
+            return (parked() ? problem() : values().toString()).replace('"', '\'');
+        }
+    }
+
+    @Override
+    public void close() {
+        node.close();
+        server.close();
+    }
+}
