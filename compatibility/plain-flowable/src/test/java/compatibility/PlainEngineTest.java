@@ -1,0 +1,59 @@
+package compatibility;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.server.PubSubServer;
+import java.time.Duration;
+import java.util.Map;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
+import org.junit.jupiter.api.Test;
+
+class PlainEngineTest {
+
+    @Test
+    void aMessageTriggersAnInstanceAndStartsAUniqueOne() {
+        try (PubSubServer pubSub = PubSubServer.start()) {
+            pubSub.createTopic("orders");
+            pubSub.createSubscription("orders-sub", "orders");
+            var configuration = new StandaloneInMemProcessEngineConfiguration();
+            configuration.addConfigurator(new PubSubEngineConfigurator(new PubSubSettings()
+                    .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint()))));
+            ProcessEngine engine = configuration.buildProcessEngine();
+            try {
+                engine.getRepositoryService()
+                        .createDeployment()
+                        .addClasspathResource("eventregistry/orders.channel")
+                        .addClasspathResource("eventregistry/itemShipped.event")
+                        .addClasspathResource("processes/order.bpmn20.xml")
+                        .addClasspathResource("unique-start.bpmn20.xml")
+                        .deploy();
+                RuntimeService runtime = engine.getRuntimeService();
+                String order = runtime.startProcessInstanceByKey("order", Map.of("order", "1", "shipped", ""))
+                        .getId();
+
+                pubSub.publish("orders", "{\"order\": \"1\", \"item\": \"desk\"}");
+                pubSub.publish("orders", "{\"order\": \"1\", \"item\": \"lamp\"}");
+                pubSub.publish("orders", "not JSON");
+
+                await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                    assertEquals("desk;lamp;", runtime.getVariable(order, "shipped"));
+                    assertEquals(
+                            1,
+                            engine.getManagementService()
+                                    .createDeadLetterJobQuery()
+                                    .count());
+                    assertEquals(0, pubSub.unacked("orders-sub"));
+                });
+                assertEquals(1, engine.getTaskService().createTaskQuery().count());
+            } finally {
+                engine.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
+import org.junit.jupiter.api.Test;
+
+/** Runs only when named, with {@code -Dflowable.version=7.0.1}. */
+class UnsupportedFlowableCheck {
+
+    @Test
+    void theStartNamesTheMinimumVersion() {
+        var configuration = new StandaloneInMemProcessEngineConfiguration();
+
+        String message = assertThrows(FlowableException.class, configuration::buildProcessEngine)
+                .getMessage();
+
+        assertTrue(message.contains("needs Flowable 7.1.0 or later") && message.contains("7.0.1"), message);
+    }
+}

@@ -1,0 +1,85 @@
+package compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The installed jars, and those that {@code build-release} has built from git history. */
+enum Release {
+    SCHEMA_1("7a0e81e"),
+    SCHEMA_2("39f064f"),
+    SCHEMA_3("6570609"),
+    SCHEMA_4("9ca2565"),
+    CURRENT("current");
+
+    /** The latest release. */
+    static final Release BASELINE = SCHEMA_4;
+
+    static final List<String> MODULES = List.of("channel", "starter", "test");
+    static final List<String> CLASS_PATH =
+            List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    Path sources() {
+        return this == CURRENT ? Path.of("../..") : Path.of("../target", commit);
+    }
+
+    Path jar(String module) {
+        String artifact = "flowable-pubsub-" + module;
+        if (this == CURRENT) {
+            return CLASS_PATH.stream()
+                    .map(Path::of)
+                    .filter(jar -> jar.getFileName().toString().startsWith(artifact))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        return sources().resolve(Path.of(artifact, "target", artifact + "-" + commit + ".jar"));
+    }
+
+    /** A JVM whose channel and starter are those of this release. It logs to a file in {@code target}. */
+    ProcessBuilder java(Class<?> main) {
+        List<String> classPath = new ArrayList<>(CLASS_PATH);
+        for (String module : List.of("channel", "starter")) {
+            classPath.set(
+                    classPath.indexOf(CURRENT.jar(module).toString()),
+                    jar(module).toString());
+        }
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return new ProcessBuilder(
+                        java,
+                        "-Xmx512m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        String.join(File.pathSeparator, classPath),
+                        main.getName())
+                .redirectError(ProcessBuilder.Redirect.appendTo(log(main)));
+    }
+
+    File log(Class<?> main) {
+        return new File("target", main.getSimpleName() + "-" + commit + ".log");
+    }
+
+    /** The statements of each SQL block of a page under {@code docs} whose marker matches. */
+    List<String> documentedSql(String page, String markerPattern) throws IOException {
+        List<String> statements = Pattern.compile("(?s)<!-- sql: (?:" + markerPattern + ") -->\n```sql\n(.*?);?\n```")
+                .matcher(Files.readString(sources().resolve("docs").resolve(page)))
+                .results()
+                .flatMap(block -> Stream.of(block.group(1).split(";\n")))
+                .toList();
+        assertThat(statements).as("%s in %s", markerPattern, page).isNotEmpty();
+        return statements;
+    }
+}
