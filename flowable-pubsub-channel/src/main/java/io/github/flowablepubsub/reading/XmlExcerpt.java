@@ -24,8 +24,9 @@ final class XmlExcerpt extends DefaultHandler2 {
     private final List<String> ancestors = new ArrayList<>();
     private final Set<String> names = new HashSet<>();
     private final StringBuilder text = new StringBuilder();
-    private final @Nullable Document document;
+    private final long maxCopiedTokens;
     private final UnaryOperator<String> rename;
+    private @Nullable Document document;
     private @Nullable Node current;
     private int skippedDepth;
     private boolean inText;
@@ -35,11 +36,17 @@ final class XmlExcerpt extends DefaultHandler2 {
 
     /** Only counts. */
     XmlExcerpt(List<XmlPath> paths, Limits limits) {
-        this(paths, limits, null, UnaryOperator.identity());
+        this(paths, limits, null, UnaryOperator.identity(), 0);
     }
 
     /** Copies into the document, with each element's name passed through {@code rename}. */
-    XmlExcerpt(List<XmlPath> paths, Limits limits, @Nullable Document document, UnaryOperator<String> rename) {
+    XmlExcerpt(
+            List<XmlPath> paths,
+            Limits limits,
+            @Nullable Document document,
+            UnaryOperator<String> rename,
+            long maxCopiedTokens) {
+        this.maxCopiedTokens = maxCopiedTokens;
         this.rename = rename;
         this.paths = paths;
         this.limits = limits;
@@ -108,6 +115,12 @@ final class XmlExcerpt extends DefaultHandler2 {
         countOtherNode();
     }
 
+    /** Null if the excerpt has more than {@code maxCopiedTokens}, and was only counted. */
+    @Nullable
+    Document document() {
+        return document;
+    }
+
     long keptTokens() {
         return keptTokens;
     }
@@ -136,6 +149,10 @@ final class XmlExcerpt extends DefaultHandler2 {
         if (kept) {
             keptTokens += more;
             limits.checkTreeTokens(keptTokens);
+        }
+        if (keptTokens > maxCopiedTokens) {
+            document = null;
+            current = null;
         }
     }
 

@@ -1,4 +1,5 @@
 package io.github.flowablepubsub.reading;
+import java.util.Objects;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
+import org.w3c.dom.DOMImplementation;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
@@ -32,6 +34,8 @@ final class XmlParser {
 
     private static final Pattern DECLARES_UTF_16 = Pattern.compile("(?i)<\\?xml[^>]*encoding\\s*=\\s*[\"']utf-16");
     private static final int MAX_DECLARATION = 200;
+    private static final int SMALL_EXCERPT = 10_000;
+    private static final DOMImplementation DOM = builder().getDOMImplementation();
     private static final List<XmlPath> EVERYTHING = List.of(new XmlPath(List.of()));
 
     private final byte[] body;
@@ -54,14 +58,19 @@ final class XmlParser {
     }
 
     private Document copy(List<XmlPath> paths, UnaryOperator<String> rename) {
-        if (body.length > limits.maxTreeTokens()) {
-            XmlExcerpt count = new XmlExcerpt(paths, limits); // so that a body past the limit allocates nothing
-            scan(count);
-            limits.checkTreeTokens(documentTokens + count.keptTokens());
+        // A large excerpt is counted to its end first, so that a body past the limit allocates little.
+        XmlExcerpt excerpt = new XmlExcerpt(paths, limits, newDocument(), rename, SMALL_EXCERPT);
+        load(excerpt);
+        if (excerpt.document() == null) {
+            excerpt = new XmlExcerpt(paths, limits, newDocument(), rename, Long.MAX_VALUE);
+            scan(excerpt);
         }
-        Document document = builder().newDocument();
+        return Objects.requireNonNull(excerpt.document());
+    }
+
+    private static Document newDocument() {
+        Document document = DOM.createDocument(null, null, null);
         document.setStrictErrorChecking(false); // the parser has checked the names
-        load(new XmlExcerpt(paths, limits, document, rename));
         return document;
     }
 

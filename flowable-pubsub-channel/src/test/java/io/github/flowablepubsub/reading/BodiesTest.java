@@ -281,4 +281,20 @@ class BodiesTest {
             setter.invoke(lab.registry, stock);
         }
     }
+
+    @Test
+    void largeXmlExcerptsAreComplete() {
+        String body = "<o><a>" + "<b>1</b>".repeat(5000) + "</a><k>2</k></o>";
+        assertThat(lab.channel("a:json k:string", XML).read(body).text())
+                .isEqualTo("{a={'b':[" + "'1',".repeat(4999) + "'1']}, k=2}");
+    }
+
+    @Test
+    void jsonIsAsLenientAsTheEnginesMapper() {
+        Decoder lenient = Decoder.json(anythingIsAccepted -> {});
+        assertThat(lenient.open("[/* one */ 1]".getBytes(UTF_8), Map.of(), Limits.NONE)
+                        .whole())
+                .hasToString("[1]");
+        assertThat(lab.channel("a::full", "").read("[/* one */ 1]").problem()).contains("not valid JSON");
+    }
 }
