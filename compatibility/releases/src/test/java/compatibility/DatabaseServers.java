@@ -43,7 +43,7 @@ final class DatabaseServers implements AutoCloseable {
         try {
             mariaDb.start();
         } catch (ManagedProcessException notSeen) {
-            // The library watches the log for 30 s, and on a busy machine misses the line that it waits for.
+            // The library waits for 30 s; on a busy machine the server may take longer.
             JdbcTemplate server = new JdbcTemplate(new DriverManagerDataSource(mariaDbUrl()));
             await(notSeen.getMessage()).ignoreExceptions().untilAsserted(() -> server.execute("select 1"));
         }
