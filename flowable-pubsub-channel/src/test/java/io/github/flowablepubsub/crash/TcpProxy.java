@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The network between apps and Pub/Sub, which breaks on demand. */
-final class TcpProxy implements AutoCloseable {
+/** The network between apps and Pub/Sub or their database, which breaks on demand. */
+public final class TcpProxy implements AutoCloseable {
 
     private final int target;
     private final ServerSocket server;
@@ -19,7 +19,7 @@ final class TcpProxy implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
     /** Leads to this port. */
-    TcpProxy(int target) {
+    public TcpProxy(int target) {
         this.target = target;
         try {
             this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -29,14 +29,22 @@ final class TcpProxy implements AutoCloseable {
         inBackground(this::accept);
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
     private void accept() throws IOException {
         while (true) {
             Socket client = server.accept();
-            Socket service = new Socket(InetAddress.getLoopbackAddress(), target);
+            Socket service;
+            try {
+                service = new Socket(InetAddress.getLoopbackAddress(), target);
+            } catch (IOException down) {
+                client.close();
+                continue;
+            }
+            client.setTcpNoDelay(true);
+            service.setTcpNoDelay(true);
             sockets.addAll(List.of(client, service));
             inBackground(() -> copy(client, service));
             inBackground(() -> copy(service, client));
@@ -44,7 +52,7 @@ final class TcpProxy implements AutoCloseable {
     }
 
     /** Connections that are open now carry nothing any more, and stay open; new ones are as always. */
-    void freeze() {
+    public void freeze() {
         frozen.addAll(sockets);
     }
 
@@ -61,7 +69,7 @@ final class TcpProxy implements AutoCloseable {
     }
 
     /** Cuts all connections, whatever is under way; new ones are as always. */
-    void cut() {
+    public void cut() {
         for (Socket socket : sockets) {
             try {
                 socket.close();

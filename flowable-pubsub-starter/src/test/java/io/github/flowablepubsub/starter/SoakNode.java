@@ -1,0 +1,94 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.lab.Models;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.stream.Stream;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A Spring Boot application of {@link SoakTest}, in a JVM of its own. It ends with its standard input. */
+final class SoakNode {
+    private SoakNode() {}
+
+    public static void main(String[] args) throws IOException {
+        Thread application = new Thread(() -> run(args));
+        application.setUncaughtExceptionHandler(
+                (thread, failure) -> Runtime.getRuntime().halt(1));
+        application.start();
+        System.in.transferTo(OutputStream.nullOutputStream());
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static void run(String[] args) {
+        var app = new SpringApplicationBuilder(TestApp.App.class)
+                .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.datasource.username=postgres",
+                        "flowable.pubsub.project-id=sample",
+                        "flowable.history-level=none",
+                        "flowable.check-process-definitions=false",
+                        "flowable.eventregistry.deploy-resources=false",
+                        "flowable.cmmn.deploy-resources=false")
+                .initializers((GenericApplicationContext beans) ->
+                        beans.registerBean("book", JavaDelegate.class, () -> book(beans.getBean(JdbcTemplate.class))))
+                .run(args);
+        if (app.getBean(RepositoryService.class).createDeploymentQuery().count() == 0) {
+            deploy(app);
+        }
+    }
+
+    private static JavaDelegate book(JdbcTemplate sql) {
+        return execution -> sql.update(
+                "insert into LEDGER (ORDER_, TEXT_) values (?, ?)",
+                execution.getVariable("auftragId"),
+                execution.getVariable("text"));
+    }
+
+    /** An order opens, takes items and notes in any order, and closes. */
+    private static void deploy(ConfigurableApplicationContext app) {
+        var events = app.getBean(EventRepositoryService.class).createDeployment();
+        Stream.of("open", "item", "note", "close")
+                .forEach(event -> events.addEventDefinition(event + ".event", Models.event(event)));
+        events.addChannelDefinition(
+                        "orders.channel", Models.channel("orders", "orders-sub", "{}", "{\"jsonField\": \"type\"}", ""))
+                .deploy();
+        String start =
+                """
+                <startEvent id="open"><extensionElements>
+                  <flowable:eventType>open</flowable:eventType>
+                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
+                  <flowable:eventOutParameter source="text" target="text"/>
+                </extensionElements></startEvent>
+                """;
+        String boundary = "attachedToRef=\"close\" cancelActivity=\"false\"";
+        String process = start
+                + booked("open")
+                + Models.flow("openBooked", "close")
+                + receiver("receiveTask", "close", "")
+                + receiver("boundaryEvent", "item", boundary)
+                + receiver("boundaryEvent", "note", boundary);
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("order.bpmn20.xml", Models.definitions("order", process))
+                .deploy();
+    }
+
+    private static String receiver(String element, String event, String attributes) {
+        String extensions = Models.eventOf(event)
+                .replace(
+                        "</extensionElements>",
+                        "<flowable:eventOutParameter source=\"text\" target=\"text\"/></extensionElements>");
+        return "<%s id=\"%s\" %s>%s</%s>".formatted(element, event, attributes, extensions, element) + booked(event);
+    }
+
+    private static String booked(String id) {
+        return Models.service(id + "Booked", "book") + Models.flow(id, id + "Booked");
+    }
+}
