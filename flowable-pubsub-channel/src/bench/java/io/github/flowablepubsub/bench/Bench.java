@@ -2,6 +2,7 @@ package io.github.flowablepubsub.bench;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ public final class Bench {
         programs.put("idle", IdleBench::run);
         programs.put("send", SendBench::run);
         programs.put("read", server -> ReadBench.run());
+        programs.put("slow", SlowStepBench::run);
+        programs.put("bulk", BulkBench::run);
+        programs.put("channels", ChannelsBench::run);
         return programs;
     }
 
@@ -48,6 +52,11 @@ public final class Bench {
             Program program = programs.get(name);
             if (program == null) {
                 throw new IllegalArgumentException("-Dbench=" + wanted + ": allowed are " + programs.keySet());
+            }
+            String baseline = System.getProperty("bench.baseline");
+            if (baseline != null) {
+                Baseline.compare(name, Path.of(baseline));
+                continue;
             }
             try (Postgres server = Postgres.start()) {
                 System.out.println(Environment.describe(server));

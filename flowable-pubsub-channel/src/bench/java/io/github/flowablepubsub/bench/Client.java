@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.bench;
 
+import com.google.api.gax.core.InstantiatingExecutorProvider;
 import com.google.api.gax.core.NoCredentialsProvider;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
@@ -10,6 +11,8 @@ import java.util.concurrent.TimeoutException;
 /** The Pub/Sub client library as an application uses it, with its default settings but for the messages it may have in hand. */
 final class Client implements AutoCloseable {
 
+    private static final int DEFAULT_THREADS = 5;
+
     private final Subscriber subscriber;
 
     private Client(Subscriber subscriber) {
@@ -17,9 +20,16 @@ final class Client implements AutoCloseable {
     }
 
     static Client start(String endpoint, String subscription, MessageReceiver receiver) {
+        return start(endpoint, subscription, DEFAULT_THREADS, receiver);
+    }
+
+    static Client start(String endpoint, String subscription, int threads, MessageReceiver receiver) {
         Subscriber subscriber = Subscriber.newBuilder("projects/sample/subscriptions/" + subscription, receiver)
                 .setFlowControlSettings(Subscriber.Builder.getDefaultFlowControlSettings().toBuilder()
                         .setMaxOutstandingElementCount(Models.OUTSTANDING)
+                        .build())
+                .setExecutorProvider(InstantiatingExecutorProvider.newBuilder()
+                        .setExecutorThreadCount(threads)
                         .build())
                 .setCredentialsProvider(NoCredentialsProvider.create())
                 .setChannelProvider(SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()

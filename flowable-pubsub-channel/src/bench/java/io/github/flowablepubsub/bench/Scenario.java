@@ -1,0 +1,125 @@
+package io.github.flowablepubsub.bench;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.zaxxer.hikari.HikariDataSource;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.server.PubSubServer;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEntityEvent;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
+import org.flowable.engine.delegate.event.AbstractFlowableEngineEventListener;
+
+/** Nodes on one database and one Pub/Sub server, with orders whose process has a synchronous step. Uses only released API. */
+final class Scenario implements AutoCloseable {
+    final PubSubServer pubsub = PubSubServer.start();
+    final Db db;
+    final Counting counting = new Counting();
+    final List<Node> nodes = new ArrayList<>();
+
+    private final CountDownLatch end = new CountDownLatch(1);
+    private final Map<String, Long> published = new ConcurrentHashMap<>();
+    private final Map<String, Long> delivered = new ConcurrentHashMap<>();
+
+    Scenario(Postgres server) throws SQLException {
+        db = server.create();
+        counting.on(false);
+        subscribe(Models.CHANNEL);
+    }
+
+    void subscribe(String channel) {
+        pubsub.createTopic(channel);
+        pubsub.createSubscription(channel + "-sub", channel);
+    }
+
+    Node addNode(int connections, UnaryOperator<PubSubSettings> settings) {
+        HikariDataSource pool = db.pool(connections);
+        pool.setConnectionTimeout(3000);
+        Node node = Node.start(
+                counting.wrap(pool),
+                new PubSubEngineConfigurator(settings.apply(Node.settings(pubsub.endpoint())
+                        .setStopTimeout(Duration.ofSeconds(2))
+                        .setMeasures(Node.done(this::delivered)))));
+        if (nodes.isEmpty()) {
+            node.deploy(Models.CHANNEL);
+        }
+        addStep(node);
+        nodes.add(node);
+        node.plugin.runtime().start();
+        return node;
+    }
+
+    /** Orders named slow… take 200 ms, those named hang… until the end. */
+    void addStep(Node node) {
+        node.engine
+                .getRuntimeService()
+                .addEventListener(
+                        new AbstractFlowableEngineEventListener() {
+                            @Override
+                            protected void taskCreated(FlowableEngineEntityEvent event) {
+                                String order =
+                                        String.valueOf(getExecution(event).getVariable("auftragId"));
+                                if (order.startsWith("slow")) {
+                                    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
+                                } else if (order.startsWith("hang")) {
+                                    Uninterruptibles.awaitUninterruptibly(end);
+                                }
+                            }
+                        },
+                        FlowableEngineEventType.TASK_CREATED);
+    }
+
+    static List<String> start(Node node, String prefix, int count) {
+        List<String> orders =
+                IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+        orders.parallelStream().forEach(node::startOrder);
+        return orders;
+    }
+
+    void publish(String order) {
+        published.put(order, System.nanoTime());
+        pubsub.publish(Models.CHANNEL, Models.completion(order));
+    }
+
+    void delivered(String order) {
+        delivered.put(order, System.nanoTime());
+    }
+
+    /** Milliseconds from publishing to delivery; infinite for an order that is not delivered within the patience. */
+    List<Double> latencies(List<String> orders, Duration patience) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (!delivered.keySet().containsAll(orders) && System.nanoTime() < deadline) {
+            Thread.sleep(20);
+        }
+        return orders.stream()
+                .map(order -> delivered.containsKey(order)
+                        ? (delivered.get(order) - published.get(order)) / 1e6
+                        : Double.POSITIVE_INFINITY)
+                .toList();
+    }
+
+    /** Publishes all at once, and returns messages a second. */
+    double rate(List<String> orders) throws InterruptedException {
+        orders.forEach(this::publish);
+        return orders.size() * 1000 / Collections.max(latencies(orders, Duration.ofMinutes(3)));
+    }
+
+    @Override
+    public void close() throws IOException {
+        end.countDown();
+        for (Node node : nodes) {
+            node.close();
+        }
+        pubsub.close();
+    }
+}
