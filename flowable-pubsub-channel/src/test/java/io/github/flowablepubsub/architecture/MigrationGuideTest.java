@@ -1,0 +1,48 @@
+package io.github.flowablepubsub.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The policies that the migration and retry pages show do what these say. */
+@Tag("once")
+class MigrationGuideTest {
+    private static String policy(String page, String name) throws IOException {
+        return Files.readString(Path.of("../docs", page))
+                .replaceFirst("(?s).*<!-- file: " + name + " -->\n```json\n(.*?)```.*", "$1");
+    }
+
+    @Test
+    void theStockPolicyReachesEveryReceiverAndDropsALateMessage() throws IOException {
+        try (Lab lab = Lab.start(TestDatabase.H2)) {
+            lab.node.deployProcess(Models.PROCESS);
+            String policy = policy("migration.md", "stock policy");
+            lab.channel("whole", policy).channel("event", "{\"events\": {\"auftragAbgeschlossen\": " + policy + "}}");
+            for (String channel : List.of("whole", "event")) {
+                List<String> instances = List.of(
+                        lab.startOrder("auftrag-ausfuehrung", channel), lab.startOrder("auftrag-ausfuehrung", channel));
+                lab.inbox.messageInState(lab.publish(channel, Models.completion(channel, 1)), "DONE");
+                assertThat(instances).allMatch(instance -> lab.tasks(instance) == 1);
+                lab.inbox.messageInState(lab.publish(channel, Models.completion(channel, 2)), "DISCARDED");
+            }
+        }
+    }
+
+    @Test
+    void theRetryPolicyShownIsTheDefault() throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        String defaults =
+                Files.readString(Path.of("src/main/resources/io/github/flowablepubsub/channel/channel-defaults.json"));
+        assertThat(json.readTree(policy("failures.md", "retry policy")).get("retry"))
+                .isEqualTo(json.readTree(defaults).at("/policy/retry"));
+    }
+}
