@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.starter;
-import org.jspecify.annotations.Nullable;
-import io.github.flowablepubsub.inbox.InboxFilter;
 
+import io.github.flowablepubsub.inbox.InboxFilter;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets older clients continue a bulk discard with {@code after}. A discard runs from the newest message down, so only a cursor that

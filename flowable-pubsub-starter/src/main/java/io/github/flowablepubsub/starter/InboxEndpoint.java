@@ -1,11 +1,11 @@
 package io.github.flowablepubsub.starter;
-import io.github.flowablepubsub.operations.InboxBulk;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.InboxPage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
