@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.safebeforeack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
+import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
@@ -113,6 +115,28 @@ class StoreHookTest {
         long nacks = nacks(channel);
 
         assertNackedUntilTheHookIsFixed(channel, publishForNewOrder(channel), nacks);
+    }
+
+    @Test
+    void laterMessagesOfTheKeyInItsBatchDoNotOvertakeARefusedOne() {
+        lab.channel("batch", "{}", Lab.FIXED, SubscriptionOptions.DEFAULT.withRetryPolicy(Duration.ofMinutes(1)));
+        secondHook = (messages, connection) -> {
+            if (messages.get(0).orderKey().equals("gate")) {
+                // The store thread is busy, so these three gather in one batch.
+                lab.publish("batch", Models.completion("refused", 13));
+                lab.publish("batch", Models.completion("refused", 2));
+                lab.publish("batch", Models.completion("other", 1));
+                await().during(Duration.ofSeconds(2)).until(() -> lab.server.unacked("batch-sub") == 4);
+            } else if (messages.stream()
+                    .anyMatch(message -> message.content().text().contains("13"))) {
+                throw new IOException("refused");
+            }
+        };
+        lab.publish("batch", Models.completion("gate", 1));
+        await().until(() -> nacks("batch") == 2);
+        assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'batch'"))
+                .extracting(InboxTable.Row::orderKey)
+                .containsExactly("gate", "other");
     }
 
     @Test
