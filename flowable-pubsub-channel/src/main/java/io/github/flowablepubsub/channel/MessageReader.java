@@ -6,6 +6,7 @@ import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.Decoder;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.reading.FlowableJson;
+import io.github.flowablepubsub.reading.JsonVariables;
 import io.github.flowablepubsub.reading.Limits;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
@@ -128,6 +129,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             return new Reading.UnknownEvent(key);
         }
         PayloadReader fields = readFields(detection, message, definition, tenantId);
+        JsonVariables.requireExact(fields.payload(), beans.registry());
         String hint = diagnose(fields, config, message);
         if (hint != null) {
             channel.model().warnings.missingFields(channel, definition, message.messageId(), hint);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.flowable.eventregistry.api.FlowableEventInfo;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
@@ -45,6 +46,7 @@ public final class FlowableJson {
     private static final Method DOUBLE = method(nodeType("DoubleNode"), "valueOf", double.class);
     private static final Method DECIMAL = method(nodeType("DecimalNode"), "valueOf", BigDecimal.class);
 
+    private static final Method DECIMAL_VALUE = method(NODE, "decimalValue");
     private static final Method EXTRACT = named(DefaultInboundEventProcessingPipeline.class, "extractPayload");
 
     private FlowableJson() {}
@@ -52,6 +54,19 @@ public final class FlowableJson {
     /** Parses JSON text into the engine's tree without rounding numbers. */
     public static Object parse(String json) {
         return new TreeBody(JsonSource.of(json), Limits.NONE).whole();
+    }
+
+    /** Whether a tree has a decimal, other than a plain double, that matches. */
+    static boolean anyDecimal(Object node, Predicate<BigDecimal> matches) {
+        if (DECIMAL.getDeclaringClass().isInstance(node)) {
+            return call(DECIMAL_VALUE, node) instanceof BigDecimal number && matches.test(number);
+        }
+        for (Object child : (Iterable<?>) node) {
+            if (anyDecimal(child, matches)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static boolean isNode(Object value) {

@@ -113,7 +113,11 @@ class MessageCasesTest {
                 row("18 decimals in a json field", s -> s.inbound(ID + " v:json", "")
                         .waiting()
                         .publish("{'orderId':'A-1','v':{'x':1.123456789012345678}}")
-                        .deliveredJson("v", "{'x':1.123456789012345678}")),
+                        .ends("PARKED", "Field v")),
+                row("decimals that a double keeps, in a json field", s -> s.inbound(ID + " v:json", "")
+                        .waiting()
+                        .publish("{'orderId':'A-1','v':[12500000.50,0.10000000000000001]}")
+                        .deliveredJson("v", "[12500000.50,0.10000000000000001]")),
                 row("decimal as a string key", s -> s.inbound("pos:string:key", "")
                         .waiting("pos", "4711.10", "4711.1")
                         .publish("{'pos':4711.10}")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.channel.Reading;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -124,7 +125,14 @@ class UnchangedValuesTest {
 
     @Property(seed = "4711", tries = 500)
     void treesStayTheSame(@ForAll("trees") String tree) throws IOException {
-        assertThat(read(Carrier.JSON, "json", tree, tree).values().get("v")).hasToString(tree);
+        assertThat(read(Carrier.JSON, "json:full", tree, tree).values().get("v").toString())
+                .endsWith("\"v\":" + tree + "}}");
+        ReaderLab.Result field = read(Carrier.JSON, "json", tree, tree);
+        if (field.reading() instanceof Reading.Events) {
+            assertThat(field.values().get("v")).hasToString(tree);
+        } else {
+            assertThat(field.problem()).contains("more digits than a double");
+        }
     }
 
     private static String quoted(String text) {

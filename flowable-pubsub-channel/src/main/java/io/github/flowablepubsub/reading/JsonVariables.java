@@ -1,0 +1,61 @@
+package io.github.flowablepubsub.reading;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Collection;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.variable.service.impl.persistence.entity.TransientVariableInstance;
+
+/** Guards {@code json} fields against the process engine, which by default loads the decimals of a variable as doubles. */
+public final class JsonVariables {
+    private static final String PROBE = "1.123456789012345678";
+
+    private JsonVariables() {}
+
+    /** Refuses a field with a number that the process would see rounded. A full payload is an archive of the body, and is stored exactly. */
+    public static void requireExact(
+            Collection<EventPayloadInstance> fields, EventRegistryEngineConfiguration registry) {
+        for (EventPayloadInstance field : fields) {
+            Object value = field.getValue();
+            if (value != null
+                    && FlowableJson.isNode(value)
+                    && !field.getEventPayloadDefinition().isFullPayload()
+                    && FlowableJson.anyDecimal(value, JsonVariables::exceedsDouble)
+                    && engineRounds(registry)) {
+                throw new UnreadableException("Field " + field.getDefinitionName()
+                        + " has a number with more digits than a double, which the process engine would round."
+                        + " Enable USE_BIG_DECIMAL_FOR_FLOATS on the engine's ObjectMapper, or map the number to a"
+                        + " string field");
+            }
+        }
+    }
+
+    private static boolean exceedsDouble(BigDecimal number) {
+        double nearest = number.doubleValue();
+        int digits = number.stripTrailingZeros().precision();
+        return !Double.isFinite(nearest)
+                || (BigDecimal.valueOf(nearest).compareTo(number) != 0
+                        && new BigDecimal(nearest)
+                                        .round(new MathContext(digits))
+                                        .compareTo(number)
+                                != 0);
+    }
+
+    private static boolean engineRounds(EventRegistryEngineConfiguration registry) {
+        if (!(registry.getEngineConfigurations().get(EngineConfigurationConstants.KEY_PROCESS_ENGINE_CONFIG)
+                instanceof ProcessEngineConfigurationImpl engine)) {
+            return false;
+        }
+        var stored = new TransientVariableInstance("probe", null) {
+            @Override
+            public String getTextValue() {
+                return PROBE;
+            }
+        };
+        var json = engine.getVariableTypes().getVariableType("json");
+        return json != null && !PROBE.equals(String.valueOf(json.getValue(stored)));
+    }
+}
