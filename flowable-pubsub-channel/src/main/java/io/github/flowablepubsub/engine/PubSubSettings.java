@@ -35,6 +35,7 @@ public final class PubSubSettings extends DeprecatedSettings {
     Duration sweepInterval = Duration.ofSeconds(5);
     boolean retentionEnabled = true;
     Duration retentionInterval = Duration.ofMinutes(1);
+    Duration auditRetention = Duration.ofDays(365);
     boolean showPayload;
     long maxMessageMemory;
 
@@ -133,6 +134,12 @@ public final class PubSubSettings extends DeprecatedSettings {
     /** Pause between two rounds of clearing and removing finished rows. What is due is decided by each channel's policy. */
     public PubSubSettings setRetentionInterval(Duration retentionInterval) {
         this.retentionInterval = inRange("retention.interval", retentionInterval, "PT1S", "P1D");
+        return this;
+    }
+
+    /** How long entries of the audit trail are kept: 365 days by default. */
+    public PubSubSettings setAuditRetention(Duration auditRetention) {
+        this.auditRetention = inRange("retention.audit", auditRetention, "P1D", "P18000D");
         return this;
     }
 

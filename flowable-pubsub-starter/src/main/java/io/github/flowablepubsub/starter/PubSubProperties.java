@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -99,6 +100,7 @@ public record PubSubProperties(
                 .setSweepInterval(relay.sweepInterval())
                 .setRetentionEnabled(retention.enabled())
                 .setRetentionInterval(retention.interval())
+                .setAuditRetention(retention.audit())
                 .setShowPayload(admin.showPayload())
                 .setConsoleUrl(admin.consoleUrl())
                 .setChannelDefaults(channelDefaults);
@@ -148,23 +150,47 @@ public record PubSubProperties(
      *
      * @param enabled whether this node clears and removes finished rows; some node has to
      * @param interval pause between two rounds; 1 s to 1 day
+     * @param audit how long entries of the audit trail are kept; 1 to 18000 days
      */
-    public record Retention(@DefaultValue("true") boolean enabled, @DefaultValue("1m") Duration interval) {}
+    public record Retention(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("1m") Duration interval,
+            @DefaultValue("365d") Duration audit) {
+
+        @ConstructorBinding
+        public Retention {}
+
+        public Retention(boolean enabled, Duration interval) {
+            this(enabled, interval, Duration.ofDays(365));
+        }
+    }
 
     /**
      * What admin tools show.
      *
-     * @param showPayload whether jobs of parked messages show bodies, and errors that may quote them
+     * @param showPayload whether the console, the endpoint and dead-letter jobs show bodies, and errors that may quote them
      * @param requireLogin whether the endpoint pubsubinbox and its page refuse who is not logged in; if not, whoever changes a
      *     message gives a name
      * @param consoleUrl address of the console as operators reach it, https://HOST/actuator/pubsubinbox/console; health and
      *     dead-letter jobs lead to it
      * @param trailingSlash whether Flowable's process REST API, where the app has it, answers paths with a trailing slash,
      *     too; Flowable's Admin UI 6.8 can't list jobs without
+     * @param readRoles roles that may read the console and the endpoint; unset: every authenticated user
+     * @param writeRoles roles that may also make changes; required for edit, pause and resume
      */
     public record Admin(
             @DefaultValue("false") boolean showPayload,
             @DefaultValue("true") boolean requireLogin,
             @Nullable String consoleUrl,
-            @DefaultValue("true") boolean trailingSlash) {}
+            @DefaultValue("true") boolean trailingSlash,
+            @DefaultValue List<String> readRoles,
+            @DefaultValue List<String> writeRoles) {
+
+        @ConstructorBinding
+        public Admin {}
+
+        public Admin(boolean showPayload, boolean requireLogin, @Nullable String consoleUrl, boolean trailingSlash) {
+            this(showPayload, requireLogin, consoleUrl, trailingSlash, List.of(), List.of());
+        }
+    }
 }
