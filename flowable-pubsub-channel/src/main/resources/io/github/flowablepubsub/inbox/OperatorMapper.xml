@@ -2,6 +2,9 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.inbox.OperatorMapper">
 
+    <!-- Asked for the order of ids, MySQL walks the primary key, through all finished rows. -->
+    <sql id="byState"><if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_STATE)</if></sql>
+
     <!-- The columns of an InboxMessage, in the order of its components. -->
     <sql id="inboxMessage">
         i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.MESSAGE_ID_, i.EVENT_KEY_, i.CORRELATION_KEY_, i.ORDER_KEY_,
@@ -28,7 +31,8 @@
         <include refid="pubsub.inUtc"/>
         <foreach collection="filter.states" item="s" index="n" separator=" union all ">
         select <include refid="pubsub.utcHint"/> * from (
-            select <include refid="inboxMessage"/> where
+            select <include refid="inboxMessage"/>
+            <if test="filter.correlationKey == null and filter.messageId == null and filter.reason == null"><include refid="byState"/></if> where
             <choose><when test="filter.correlationKey != null">concat(i.STATE_, '')</when><otherwise>i.STATE_</otherwise></choose> =
             <choose><when test="s.name() == 'OPEN'">'OPEN'</when><when test="s.name() == 'WAITING'">'WAITING'</when>
             <when test="s.name() == 'PARKED'">'PARKED'</when><when test="s.name() == 'DONE'">'DONE'</when>
@@ -105,7 +109,7 @@
     </select>
 
     <select id="parked" resultType="io.github.flowablepubsub.inbox.OperatorMapper$ParkedRow" flushCache="true">
-        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/>
         where STATE_ = 'PARKED' and ID_ > #{after}
         order by STATE_, ID_ limit #{limit}
     </select>
@@ -137,7 +141,7 @@
     <!-- Without the lower bound H2 takes another index, and sorts. -->
     <select id="countParked" resultType="io.github.flowablepubsub.inbox.OperatorMapper$Count" flushCache="true">
         select CHANNEL_KEY_, 'PARKED' STATE_, count(*) ROWS_ from (
-            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX where STATE_ = 'PARKED' and ID_ > 0
+            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/> where STATE_ = 'PARKED' and ID_ > 0
             order by STATE_, ID_ limit #{limit}) p
         group by CHANNEL_KEY_
     </select>
@@ -148,13 +152,15 @@
     <!-- The reason stands in the statement, as in InboxMapper.waitingPageEnd. -->
     <sql id="oldestWaiting">
         union all select 'WAITING' STATE_, <include refid="age"/> from (
-            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX where STATE_ = 'WAITING' and ID_ > 0 and REASON_ = '${reason}'
+            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
+            <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_WALK)</if>
+            where STATE_ = 'WAITING' and ID_ > 0 and REASON_ = '${reason}'
             order by STATE_, REASON_, ID_ limit 1) w_${reason}
     </sql>
 
     <select id="oldest" resultType="io.github.flowablepubsub.inbox.OperatorMapper$Oldest" flushCache="true">
         <include refid="pubsub.select"/> 'PARKED' STATE_, <include refid="age"/> from (
-            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX where STATE_ = 'PARKED'
+            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/> where STATE_ = 'PARKED'
             order by STATE_, ID_ limit 1) p
         <include refid="oldestWaiting"><property name="reason" value="NO_MATCH"/></include>
         <include refid="oldestWaiting"><property name="reason" value="NO_EVENT_DEFINITION"/></include>

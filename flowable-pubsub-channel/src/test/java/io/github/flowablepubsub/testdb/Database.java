@@ -171,7 +171,7 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
         private final List<String> onConnect;
 
         Connections(TestDatabase kind, String url, String user, boolean hostile) {
-            super(kind.driver, url, user, "");
+            super(kind.driver(url), url, user, "");
             this.onConnect = hostile ? Hostility.onConnect(kind) : List.of();
         }
 

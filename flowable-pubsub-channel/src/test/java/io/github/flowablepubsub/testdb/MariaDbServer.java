@@ -97,7 +97,8 @@ final class MariaDbServer {
     }
 
     /** An empty database; returns its URL. Without the option, tables of all databases are in the driver's metadata. */
-    String create(String name, String collation) {
+    static String create(String name, String collation) {
+        String url = OnMySql.url().orElseGet(() -> get().url);
         execute(url, "create database " + name + " character set utf8mb4 collate " + collation);
         return url + name + "?nullDatabaseMeansCurrent=true";
     }
@@ -111,7 +112,7 @@ final class MariaDbServer {
 
     static void execute(String url, String... statements) {
         try (Connection connection = new UnpooledDataSource(
-                                TestDatabase.MARIADB.driver, url, TestDatabase.MARIADB.owner, "")
+                                TestDatabase.MARIADB.driver(url), url, TestDatabase.MARIADB.owner, "")
                         .getConnection();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {

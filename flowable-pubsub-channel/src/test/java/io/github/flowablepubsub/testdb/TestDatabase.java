@@ -10,7 +10,7 @@ public enum TestDatabase {
     POSTGRES("org.postgresql.Driver", "postgres"),
     /** The oldest line that PostgreSQL still supports. */
     POSTGRES_14("org.postgresql.Driver", "postgres"),
-    /** For all that speak MySQL's protocol. */
+    /** For all that speak MySQL's protocol; see {@link OnMySql}. */
     MARIADB("org.mariadb.jdbc.Driver", "engine");
 
     final String driver;
@@ -27,7 +27,7 @@ public enum TestDatabase {
             case H2 -> new Database(this, newH2Url(), false);
             case POSTGRES -> new Database(this, PostgresServer.current().create(newName()), false);
             case POSTGRES_14 -> new Database(this, PostgresServer.version14().create(newName()), false);
-            case MARIADB -> new Database(this, MariaDbServer.get().create(newName(), "utf8mb4_bin"), false);
+            case MARIADB -> new Database(this, MariaDbServer.create(newName(), "utf8mb4_bin"), false);
         };
     }
 
@@ -42,11 +42,14 @@ public enum TestDatabase {
                     case POSTGRES -> new Database(this, PostgresServer.current().create(newName()), true);
                     case POSTGRES_14 ->
                         new Database(this, PostgresServer.version14().create(newName()), true);
-                    case MARIADB ->
-                        new Database(this, MariaDbServer.get().create(newName(), "utf8mb4_general_ci"), true);
+                    case MARIADB -> new Database(this, MariaDbServer.create(newName(), "utf8mb4_general_ci"), true);
                 };
         Hostility.prepare(database);
         return database;
+    }
+
+    String driver(String url) {
+        return url.startsWith("jdbc:mysql:") ? "com.mysql.cj.jdbc.Driver" : driver;
     }
 
     boolean isPostgres() {

@@ -1,0 +1,65 @@
+package io.github.flowablepubsub.testdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Constructor;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+
+/** Runs a test class on MySQL with Connector/J wherever it asks for {@link TestDatabase#MARIADB}, whose dialect MySQL shares. */
+public final class OnMySql implements ExecutionCondition, InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
+
+    private static final AtomicBoolean ACTIVE = new AtomicBoolean();
+    private static final AtomicBoolean USED = new AtomicBoolean();
+
+    /** Of the MySQL server, while such a class runs. */
+    static Optional<String> url() {
+        if (!ACTIVE.get()) {
+            return Optional.empty();
+        }
+        USED.set(true);
+        return Optional.of(MySqlServer.url());
+    }
+
+    @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        if (MySqlServer.PROGRAM.isPresent()) {
+            return ConditionEvaluationResult.enabled("MySQL is installed");
+        }
+        String reason = context.getDisplayName()
+                + " is skipped: no mysqld on the PATH. Install MySQL 8.4, or set MYSQLD to the program";
+        System.out.println(reason);
+        return ConditionEvaluationResult.disabled(reason);
+    }
+
+    /** With one instance per class, the constructor runs before {@link #beforeAll}. */
+    @Override
+    public <T> T interceptTestClassConstructor(
+            Invocation<T> invocation, ReflectiveInvocationContext<Constructor<T>> constructor, ExtensionContext context)
+            throws Throwable {
+        boolean before = ACTIVE.getAndSet(true);
+        try {
+            return invocation.proceed();
+        } finally {
+            ACTIVE.set(before);
+        }
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        ACTIVE.set(true);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        ACTIVE.set(false);
+        assertThat(USED.getAndSet(false)).as("created its database on MySQL").isTrue();
+    }
+}
