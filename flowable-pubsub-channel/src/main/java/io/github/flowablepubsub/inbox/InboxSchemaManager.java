@@ -27,7 +27,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     static final int VERSION = 4;
 
     /** The last additive change that this jar needs. */
-    static final int REVISION = 1;
+    static final int REVISION = 2;
 
     private static final String COMPONENT = "pubsub";
     private static final String UPGRADE = "upgrade";
@@ -162,7 +162,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
             String prefix = getDatabaseConfiguration().getDatabaseTablePrefix();
             String sql = new String(script.readAllBytes(), StandardCharsets.UTF_8)
                     .replaceAll(
-                            "(table|table if not exists|on|into|from|update) (FLW_PUBSUB|ACT_GE|ACT_RU)_",
+                            "(table|table if not exists|table if exists|on|into|from|update) (FLW_PUBSUB|ACT_GE|ACT_RU)_",
                             "$1 " + prefix + "$2_");
             if (prefix.endsWith(".")) { // an index is made in its table's schema, but dropped by its full name
                 sql = sql.replaceAll("drop index (if exists )?(FLW_PUBSUB_\\w+;)", "drop index $1" + prefix + "$2");

@@ -1,5 +1,5 @@
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '1', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '2', 1);
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1)
     on duplicate key update VALUE_ = VALUES(VALUE_);
 
@@ -25,6 +25,36 @@ create table if not exists FLW_PUBSUB_MATCH_KEY (
     CONFIGURATION_ varchar(255) not null,
     primary key (INBOX_ID_, CONFIGURATION_),
     index FLW_PUBSUB_MATCH_KEY_CONF (EVENT_KEY_, CONFIGURATION_, INBOX_ID_)
+) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
+
+create table if not exists FLW_PUBSUB_AUDIT (
+    ID_ bigint not null auto_increment primary key,
+    AT_ timestamp(6) default CURRENT_TIMESTAMP(6) not null,
+    ACTOR_ varchar(255),
+    ACTION_ varchar(32) not null,
+    WHY_ varchar(1000),
+    DETAIL_ varchar(1000),
+    CHANNEL_KEY_ varchar(255) not null,
+    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
+    INBOX_ID_ bigint,
+    MESSAGE_ID_ varchar(255),
+    CORRELATION_KEY_ varchar(255),
+    INSTANCE_ID_ varchar(255),
+    index FLW_PUBSUB_AUDIT_AT (AT_),
+    index FLW_PUBSUB_AUDIT_ROW (INBOX_ID_),
+    index FLW_PUBSUB_AUDIT_MESSAGE (MESSAGE_ID_),
+    index FLW_PUBSUB_AUDIT_KEY (CORRELATION_KEY_),
+    index FLW_PUBSUB_AUDIT_INSTANCE (INSTANCE_ID_)
+) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
+
+create table if not exists FLW_PUBSUB_PAUSE (
+    CHANNEL_KEY_ varchar(255) not null,
+    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
+    SCOPE_ varchar(16),
+    CHANGED_AT_ timestamp(6) default CURRENT_TIMESTAMP(6) not null,
+    ACTOR_ varchar(255) not null,
+    WHY_ varchar(1000),
+    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
 
 create table FLW_PUBSUB_INBOX (
@@ -57,6 +87,12 @@ create table FLW_PUBSUB_INBOX (
     FINISHED_BY_ varchar(255),
     WAITING_SINCE_ timestamp(6) null,
     ALARMED_AT_ timestamp(6) null,
+    INSTANCE_ID_ varchar(255),
+    TRIGGERED_ text,
+    ORIGINAL_BYTES_ longblob,
+    ORIGINAL_ATTRIBUTES_ longtext,
+    ORIGINAL_HASH_ varchar(64),
+    ORIGINAL_DEDUP_KEY_ varchar(255),
     unique index FLW_PUBSUB_INBOX_MESSAGE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_),
     index FLW_PUBSUB_INBOX_LANE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_),
     index FLW_PUBSUB_INBOX_WAIT (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, EVENT_KEY_, PUBLISHED_AT_, ID_),
@@ -64,5 +100,6 @@ create table FLW_PUBSUB_INBOX (
     index FLW_PUBSUB_INBOX_DUE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_),
     index FLW_PUBSUB_INBOX_STATE (STATE_, ID_),
     index FLW_PUBSUB_INBOX_KEY (CORRELATION_KEY_, ID_),
+    index FLW_PUBSUB_INBOX_INSTANCE (INSTANCE_ID_),
     index FLW_PUBSUB_INBOX_DONE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
