@@ -90,6 +90,7 @@ public final class ChannelConfigReader {
         if (all.at("/policy/events") instanceof ObjectNode events) {
             ObjectNode channel = ((ObjectNode) all.get("policy")).deepCopy();
             channel.remove("events");
+            channel.remove("expectWithin"); // an event's own value also covers its optional waits
             events.properties().forEach(event -> event.setValue(merge(channel, event.getValue())));
         }
         ChannelConfig config = MAPPER.convertValue(all, ChannelConfig.class);

@@ -19,11 +19,27 @@ public record ChannelPolicy(
                 String order,
         @Property("Recognising duplicates.") DeduplicationPolicy deduplication,
         @Property("Waiting for a subscription.") BufferPolicy buffer,
-        @Property("Trying again when the process fails.") RetryPolicy retry,
+        @Property("Retries with exponential backoff when the process fails.") RetryPolicy retry,
         @Property("Messages that nobody took.") ParkingPolicy parking,
         @Property("What is kept of finished messages.") RetentionPolicy retention,
-        @Property("By event key: cardinality, buffer, retry and parking in place of the channel's.")
-                Map<String, ChannelPolicy> events) {
+        @Property("By event key: cardinality, buffer, retry, parking and expectWithin in place of the channel's.")
+                Map<String, ChannelPolicy> events,
+        @Property("Wait for a message after which an instance is overdue; unset or zero: never.") @Nullable
+                Duration expectWithin) {
+
+    /** Without {@code expectWithin}. */
+    public ChannelPolicy(
+            Ack ack,
+            Cardinality cardinality,
+            String order,
+            DeduplicationPolicy deduplication,
+            BufferPolicy buffer,
+            RetryPolicy retry,
+            ParkingPolicy parking,
+            RetentionPolicy retention,
+            Map<String, ChannelPolicy> events) {
+        this(ack, cardinality, order, deduplication, buffer, retry, parking, retention, events, null);
+    }
 
     /** Takes a copy, by event key as rows keep it; null is none. */
     public ChannelPolicy {
@@ -91,7 +107,7 @@ public record ChannelPolicy(
             @Property("How long a message may wait for its subscription; zero: not at all.") Duration timeToLive,
             @Property("Pub/Sub attribute in which a message may have a time to live of its own.") @Nullable
                     String timeToLiveAttribute,
-            @Property("Waiting time after which a message raises one alarm; zero: no alarm.") Duration alarmAfter) {
+            @Property("Waiting time after which a message raises one alert; zero: no alert.") Duration alarmAfter) {
 
         /** What holds for a message with these attributes. */
         public TimeToLive of(Map<String, String> attributes) {
@@ -118,11 +134,11 @@ public record ChannelPolicy(
 
     /** When a failed delivery is tried again. {@code Decision.backOff} applies it, and adds jitter. */
     public record RetryPolicy(
-            @Property(value = "Pause before the second attempt, randomly shortened by up to half.", min = "PT0.001S")
+            @Property(value = "Backoff before the second attempt, randomly shortened by up to half.", min = "PT0.001S")
                     Duration initialDelay,
-            @Property(value = "Factor by which each pause is longer than the one before.", min = "1", max = "100")
+            @Property(value = "Factor by which the backoff grows with each retry.", min = "1", max = "100")
                     double multiplier,
-            @Property(value = "Longest pause, the first one included.", min = "PT0.001S") Duration maxDelay,
+            @Property(value = "Maximum backoff, the first one included.", min = "PT0.001S") Duration maxDelay,
             @Property("How long a failing process is retried before its message is parked.") Duration giveUpAfter) {}
 
     /** What becomes of messages that nobody took within their time to live. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class PropertyCheck {
 
     /** What is looked at when the event is known, and not frozen with the message. */
-    static final Set<String> OF_AN_EVENT = Set.of("cardinality", "buffer", "retry", "parking");
+    static final Set<String> OF_AN_EVENT = Set.of("cardinality", "buffer", "retry", "parking", "expectWithin");
 
     /** Sections that application properties may have defaults for. */
     private static final Set<String> OF_APPLICATION = Set.of("policy", "consumer");

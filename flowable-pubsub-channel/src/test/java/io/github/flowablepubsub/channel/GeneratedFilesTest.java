@@ -61,12 +61,21 @@ class GeneratedFilesTest {
                         PropertyCheck.properties("", OutboundChannelConfig.class)));
     }
 
+    /** The short form of what an error message says is allowed. */
+    private static String type(RecordComponent property) {
+        return PropertyCheck.allowed(property)
+                .replaceFirst("^text( that is not blank)?", "string")
+                .replace("a duration such as PT30S, PT5M or P7D", "duration")
+                .replace("a whole number", "integer")
+                .replace("true or false", "boolean");
+    }
+
     private static void table(Path file, Map<String, RecordComponent> properties) throws IOException {
         String table = properties.entrySet().stream()
                 .map(property -> "| `%s` | %s | %s | %s |\n"
                         .formatted(
                                 property.getKey() + (property.getValue().getType() == Map.class ? ".NAME" : ""),
-                                PropertyCheck.allowed(property.getValue()),
+                                type(property.getValue()),
                                 defaultOf(property.getKey()).isMissingNode()
                                         ? ""
                                         : "`" + defaultOf(property.getKey()).asText() + "`",
