@@ -2,6 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
+import io.github.flowablepubsub.inbox.Triggered;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -10,10 +11,12 @@ import org.flowable.cmmn.api.runtime.CaseInstanceQuery;
 import org.flowable.cmmn.engine.CmmnEngineConfiguration;
 import org.flowable.cmmn.engine.impl.eventregistry.CmmnEventRegistryEventConsumer;
 import org.flowable.cmmn.engine.impl.persistence.entity.CaseInstanceEntity;
+import org.flowable.cmmn.engine.impl.persistence.entity.PlanItemInstanceEntity;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.api.scope.ScopeTypes;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
 import org.flowable.eventregistry.api.EventConsumerInfo;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.consumer.CorrelationKey;
@@ -100,5 +103,19 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
                     CaseDefinitionUtil.getCase(instance.getCaseDefinitionId()).getStartEventType();
             change.accept(new Change(Kind.SUBSCRIPTION, event, reference));
         }
+    }
+
+    static List<Triggered.Receiver> triggered(EventSubscription subscription, EntityCache entities) {
+        if (subscription.getSubScopeId() != null) {
+            PlanItemInstanceEntity item =
+                    entities.findInCache(PlanItemInstanceEntity.class, subscription.getSubScopeId());
+            return List.of(new Triggered.Receiver(
+                    subscription.getScopeId(), item == null ? null : item.getPlanItemDefinitionId()));
+        }
+        return entities.findInCache(CaseInstanceEntity.class).stream()
+                .filter(instance -> instance.isInserted()
+                        && subscription.getScopeDefinitionId().equals(instance.getCaseDefinitionId()))
+                .map(instance -> new Triggered.Receiver(instance.getId(), null))
+                .toList();
     }
 }

@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.Triggered;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ public class Correlator {
      * @param isNext asked after the look-up, so that it sees every subscription that the look-up saw
      * @param beforeDelivery runs before the claim check, receivers or the app's event consumers are called: a failure after it comes
      *     from there
-     * @return what happened; nothing was changed unless it is {@link Outcome#DELIVERED}
+     * @return what happened; nothing was changed unless its reason is null
      * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
      */
     public Outcome correlate(
@@ -178,7 +179,7 @@ public class Correlator {
         String detail = "Its receiver has not sent its request yet: "
                 + receivers.details(delivery.to()).describe()
                 + ". The message is delivered when the task's send job succeeds";
-        return new Outcome(Reason.NO_MATCH, detail, delivery.route().awaited(), true);
+        return new Outcome(Reason.NO_MATCH, detail, delivery.route().awaited(), true, Triggered.NONE);
     }
 
     /** All or none: the others wait, too. */
@@ -208,6 +209,7 @@ public class Correlator {
             return left.get(0).noMatch();
         }
         EventInstance last = null;
+        Set<Triggered.Receiver> triggered = new LinkedHashSet<>();
         for (Delivery delivery : found.deliveries()) {
             boolean sameEvent = delivery.route().event == last;
             if (delivery.to() instanceof Entity subscription && subscription.isDeleted()) {
@@ -221,14 +223,19 @@ public class Correlator {
                         + " publish its events one by one");
             }
             last = delivery.route().event;
-            moved |= delivery.route().deliver(delivery.to());
+            if (delivery.route().deliver(delivery.to())) {
+                moved = true;
+                triggered.addAll(TriggeredReceivers.of(delivery.to()));
+            }
         }
         Receivers.updateScopesOfEndedTokens();
         for (Route route :
                 found.deliveries().stream().map(Delivery::route).distinct().toList()) {
             moved |= tellApp(route.event);
         }
-        return moved ? Outcome.DELIVERED : new Outcome(Reason.UNIQUE_INSTANCE_EXISTS, "");
+        return moved
+                ? Outcome.delivered(new Triggered(List.copyOf(triggered)))
+                : new Outcome(Reason.UNIQUE_INSTANCE_EXISTS, "");
     }
 
     /**
@@ -272,7 +279,7 @@ public class Correlator {
      * @throws NotReceivingException when it does not wait for this message; nothing was changed then
      * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
      */
-    public void deliverTo(RegisteredChannel channel, Incoming message, String receiver) {
+    public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver) {
         Route route = routeByHand(channel, reader.withBody(channel, message));
         EventSubscription to = ReceiverSelection.byHand(route.find(), receiver, receivers::details);
         if (receivers.isSuspended(to)) {
@@ -285,6 +292,7 @@ public class Correlator {
             Receivers.updateScopesOfEndedTokens();
             return tellApp(route.event);
         });
+        return new Triggered(TriggeredReceivers.of(to));
     }
 
     /**
@@ -339,5 +347,14 @@ public class Correlator {
             found = events.events();
         }
         return new NoMatchDiagnosis(receivers).describe(session, message, found);
+    }
+
+    /** All subscriptions that match an event now, start events included. Changes nothing. */
+    public List<Subscription> matching(RegisteredChannel channel, EventInstance event, int limit) {
+        Route route = route(event, channel.config());
+        if (route.obstacle() != null) {
+            return List.of();
+        }
+        return route.find().stream().limit(limit).map(receivers::details).toList();
     }
 }

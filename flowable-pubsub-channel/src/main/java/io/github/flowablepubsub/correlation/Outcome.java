@@ -2,6 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.inbox.Triggered;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param awaited what wakes it if it waits; null when it was not looked up, or need not wait
  * @param receiverPending its receiver is there but not ready, so the message does not expire
  */
-public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending) {
+public record Outcome(
+        @Nullable Reason reason,
+        String detail,
+        @Nullable MatchKeys awaited,
+        boolean receiverPending,
+        Triggered triggered) {
 
     /** Nothing was done, because an older message of its key goes first. */
     public static final Outcome NOT_NEXT = new Outcome(Reason.HELD_BACK, "an older message of its key goes first");
@@ -22,7 +28,7 @@ public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKey
     public static final Outcome DELIVERED = new Outcome(null, "", null);
 
     public Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited) {
-        this(reason, detail, awaited, false);
+        this(reason, detail, awaited, false, Triggered.NONE);
     }
 
     /** Of a message that does not wait. */
@@ -48,6 +54,10 @@ public record Outcome(@Nullable Reason reason, String detail, @Nullable MatchKey
     }
 
     Outcome withHint(String hint) {
-        return new Outcome(reason, detail + ". " + hint, awaited, receiverPending);
+        return new Outcome(reason, detail + ". " + hint, awaited, receiverPending, triggered);
+    }
+
+    static Outcome delivered(Triggered receivers) {
+        return new Outcome(null, "", null, false, receivers);
     }
 }

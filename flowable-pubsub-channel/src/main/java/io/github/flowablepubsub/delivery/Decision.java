@@ -47,7 +47,7 @@ public final class Decision {
     public static RowChange decide(Outcome outcome, Facts facts, ChannelPolicy policy) {
         Reason reason = outcome.reason();
         if (reason == null) {
-            return end(MessageState.DONE, null);
+            return RowChange.delivered(outcome.triggered());
         }
         return switch (reason) {
             case UNIQUE_INSTANCE_EXISTS -> end(MessageState.DONE, reason);

@@ -180,9 +180,15 @@ final class DeliveryAttempt implements AutoCloseable {
         if (expires.isAfter(message.now()) || timeToLive.duration().isZero()) {
             return expires;
         }
-        OffsetDateTime delivered = session.inbox().lastDelivery(message);
-        OffsetDateTime later = delivered == null ? expires : delivered.plus(timeToLive.duration());
-        return later.isAfter(expires) ? later : expires;
+        // The time to live also restarts when the channel is resumed: no message expires because of a pause.
+        return Stream.of(
+                        session.inbox().lastDelivery(message),
+                        session.actions().pauseChangedAt(message.lane().channel()))
+                .filter(Objects::nonNull)
+                .map(restart -> restart.plus(timeToLive.duration()))
+                .filter(expires::isBefore)
+                .max(OffsetDateTime::compareTo)
+                .orElse(expires);
     }
 
     private TimeToLive timeToLive(InboxRow message) {
@@ -270,7 +276,7 @@ final class DeliveryAttempt implements AutoCloseable {
         String hint = DatabaseFailures.breaksConnection(failure) ? DatabaseFailures.TOO_LARGE + ": " : "";
         return matched || failure instanceof RunningDeliveries.DeliveryTimeoutException
                 ? new Outcome(Reason.PROCESS_FAILED, hint + error)
-                : new Outcome(Reason.UNREADABLE, "The look-up failed, and would fail again: " + error);
+                : new Outcome(Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
     }
 
     /** First what everybody may read, then the exceptions' own messages; see {@link Reason#MESSAGES}. */

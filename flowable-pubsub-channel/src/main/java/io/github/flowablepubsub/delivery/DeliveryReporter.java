@@ -11,6 +11,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -32,6 +33,12 @@ final class DeliveryReporter {
     /** Lines for messages that begin to wait between two summaries: thousands may do so at once. */
     private static final int WAITING_LINES = 20;
 
+    /** Warnings of one kind, channel and reason between two summaries. */
+    private static final int WARNING_LINES = 20;
+
+    private record Warning(ChannelId channel, String what, @Nullable Reason reason) {}
+
+    private final Map<Warning, Integer> warnings = new ConcurrentHashMap<>();
     private final EventPublisher events;
     private final AtomicLong changes = new AtomicLong();
     private final AtomicInteger beganToWait = new AtomicInteger();
@@ -77,7 +84,7 @@ final class DeliveryReporter {
         String shown = Reason.withoutPayload(reason.name(), error);
         log.warn(
                 "Message nacked as {} (channel {}, message {}, event {}, key {}): {}. It has no row: Pub/Sub delivers it again"
-                        + " after its retry policy's back-off, and moves it to the dead-letter topic after the last attempt, as"
+                        + " after its retry policy's backoff, and moves it to the dead-letter topic after the last attempt, as"
                         + " far as the subscription has these. Others of this channel and reason are logged at DEBUG for a"
                         + " minute",
                 reason,
@@ -111,10 +118,37 @@ final class DeliveryReporter {
 
     /** Tells of those that began to wait without a line of their own; called once a minute or so. */
     void summarize() {
+        for (Warning warning : List.copyOf(warnings.keySet())) {
+            int omitted = Objects.requireNonNullElse(warnings.remove(warning), 0) - WARNING_LINES;
+            if (omitted > 0) {
+                log.warn(
+                        "{} more messages of channel {} {} as {}; the console lists them, and each is logged at DEBUG",
+                        omitted,
+                        warning.channel(),
+                        warning.what(),
+                        warning.reason());
+            }
+        }
         int more = beganToWait.getAndSet(0) - WAITING_LINES;
         if (more > 0) {
             log.info("{} more messages began to wait; PubSubInboxService finds them by state WAITING", more);
         }
+    }
+
+    /** Counts a warning, and returns whether it is left to the next summary. */
+    private boolean isSummarized(InboxRow row, RowChange change) {
+        Reason reason = change.reason();
+        String what;
+        if (change.state() == MessageState.PARKED) {
+            what = "were parked";
+        } else if (change.alarm()) {
+            what = "raised an alert";
+        } else if (reason != null && reason.isFailure()) {
+            what = "failed";
+        } else {
+            return false;
+        }
+        return warnings.merge(new Warning(row.lane().channel(), what, reason), 1, Integer::sum) > WARNING_LINES;
     }
 
     private void log(InboxRow row, RowChange change, boolean job) {
@@ -130,7 +164,9 @@ final class DeliveryReporter {
         String detail = Keys.printable(Reason.reported(row.id(), String.valueOf(reason), change.error()));
         boolean suspended = reason == Reason.SUSPENDED;
         Object until = suspended ? "its receiver is activated" : change.expiresAt();
-        if (change.state() == MessageState.PARKED) {
+        if (isSummarized(row, change)) {
+            log.debug("Message {} {} ({}): {}", change.state(), reason, row.describe(), detail);
+        } else if (change.state() == MessageState.PARKED) {
             log.warn(
                     "Message parked as {} ({}, attempt {}): {}. Fix the cause, then retry it: {}, or by SQL, see"
                             + " docs/operations.md",
@@ -141,7 +177,7 @@ final class DeliveryReporter {
                     job ? "move its dead-letter job" : "with PubSubInboxService");
         } else if (change.alarm()) {
             log.warn(
-                    "Message waits since {}, and goes on until {}, as {} ({}, attempt {}): {}. {}, and it is delivered; or"
+                    "Message waiting since {}, buffered until {}, as {} ({}, attempt {}): {}. {}, and it is delivered; or"
                             + " discard it with PubSubInboxService, or by SQL, see docs/operations.md",
                     Objects.requireNonNull(change.waiting()).since(),
                     until,

@@ -126,7 +126,7 @@ public record DirectDelivery(
         // First of all: storing it could wait for a delivery that goes on, of this message or another one with its
         // deduplication key.
         if (!session.lock(received.lane())) {
-            throw new RejectedException(Reason.HELD_BACK, "another message of its key is in work");
+            throw new RejectedException(Reason.HELD_BACK, "another message of its key is being delivered");
         }
         MessageStore.Deduplicated found =
                 store.deduplicate(session, received.channel(), List.of(received), KeyReader.keyPolicy(channel));
@@ -144,7 +144,9 @@ public record DirectDelivery(
         LaneOrder order =
                 new LaneOrder(session, message.lane(), channel.config().policy());
         InboxRow row = order.candidate();
-        if (row == null || !row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
+        if (row == null) {
+            throw new RejectedException(Reason.HELD_BACK, "the channel is paused");
+        } else if (!row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }
         Outcome outcome = attempt.correlate(session, row, order);

@@ -1,14 +1,17 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxMapper.Position;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Wake-ups and repairs open rows without the lock, but only its holder makes a row wait or parks it. So reading waiting and parked
  * rows before open ones misses none.
  */
-final class LaneOrder {
+@Internal
+public final class LaneOrder {
     private final InboxMapper inbox;
     private final Lane lane;
     private final ChannelPolicy policy;
@@ -63,6 +67,17 @@ final class LaneOrder {
             }
         }
         return inbox.oldestOpen(lane);
+    }
+
+    /** The older message that holds this one back by strict ordering or {@code laterMessages: wait}; null if there is none. */
+    public static @Nullable Long barrierOf(InboxSession session, InboxMessage message, ChannelPolicy policy) {
+        LaneOrder order = new LaneOrder(session, message.lane(), policy);
+        order.findBarriers(order.oldestWaitingOfEachEvent());
+        return order.barriers.stream()
+                .filter(barrier -> barrier.isBefore(message.publishedAt(), message.id()))
+                .min(Comparator.comparing(Position::publishedAt))
+                .map(Position::id)
+                .orElse(null);
     }
 
     private void findBarriers(List<Position> waiting) {

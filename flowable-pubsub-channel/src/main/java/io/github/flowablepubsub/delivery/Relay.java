@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ public final class Relay {
     private final MissedWakeUps missed;
     private final WakeUps wakeUps;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private volatile Predicate<ChannelId> paused = channel -> false;
     private long changesAtLastSweep = -1;
     private long lastRefresh;
     private @Nullable RelayWorkers workers;
@@ -102,6 +104,11 @@ public final class Relay {
         this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
     }
 
+    /** Saves the statements for paused channels. The pause itself is enforced by the statement that claims a message. */
+    public void skip(Predicate<ChannelId> pausedChannels) {
+        paused = pausedChannels;
+    }
+
     private boolean relays() {
         return concurrency.maxWorkers() > 0;
     }
@@ -134,7 +141,7 @@ public final class Relay {
     /** Offers lanes that have new messages, after their commit. Never blocks. */
     public void offer(Collection<Lane> lanes) {
         if (relays()) {
-            lanes.forEach(queue::offer);
+            lanes.stream().filter(lane -> !paused.test(lane.channel())).forEach(queue::offer);
         }
     }
 
@@ -186,6 +193,7 @@ public final class Relay {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        reporter.summarize();
         threads.clear();
         queue.open();
     }
@@ -255,7 +263,13 @@ public final class Relay {
         boolean whole = lastRefresh == 0
                 || since > sweepInterval.multipliedBy(REFRESH_EVERY).toNanos();
         Sweep.Pass pass = sweep.due(
-                relays() ? channels.all().stream().map(RegisteredChannel::id).toList() : List.of(), whole);
+                relays()
+                        ? channels.all().stream()
+                                .map(RegisteredChannel::id)
+                                .filter(paused.negate())
+                                .toList()
+                        : List.of(),
+                whole);
         if (whole) {
             lastRefresh = System.nanoTime();
             reporter.summarize();

@@ -22,6 +22,7 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxTransactions;
@@ -29,7 +30,10 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.inbox.PausedChannels;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
+import io.github.flowablepubsub.operations.InstanceMonitor;
+import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.MessageRepair;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Retention;
@@ -40,6 +44,7 @@ import io.github.flowablepubsub.subscriber.ConsumerPauses;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +69,12 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private static final Logger log = LoggerFactory.getLogger(PubSubRuntime.class);
 
     /** More than there are tasks that ask the database: while it hangs, the others must tell of it. */
-    private static final int SCHEDULER_THREADS = 8;
+    private static final int SCHEDULER_THREADS = 10;
+
+    private static final Duration READ_PAUSES = Duration.ofSeconds(5);
+
+    /** Instances are checked every 30 s at the latest, so that an overdue one is reported within a minute. */
+    private static final int PAUSE_READS_PER_CHECK = 6;
 
     private static final Duration RETRY_CHANNELS = Duration.ofSeconds(5);
 
@@ -85,6 +95,8 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final DeadLetterJobs jobs;
     private final PubSubInboxService inbox;
     private final TableState table;
+    private final PausedChannels paused;
+    private final InstanceMonitor monitor;
     private volatile boolean running;
 
     /** Whether a channel may have been undeployed, and left messages. */
@@ -142,7 +154,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 settings.failureClassifier,
                 this::channelsChanged);
         this.subscribers = new SubscriberFactory(memory / 2, settings.stopTimeout);
-        this.pauses = new ConsumerPauses(channels, store);
+        this.paused = new PausedChannels(transactions);
+        relay.skip(channel -> paused.find(channel).isPresent());
+        this.monitor = new InstanceMonitor(transactions, channels, events);
+        this.pauses = new ConsumerPauses(channels, store, paused);
         this.consumers = new ConsumerManager(new ConsumerManager.Shared(
                 channels,
                 connections,
@@ -165,7 +180,9 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         this.inbox = new PubSubInboxService(
                 transactions,
                 channels,
-                new MessageRepair(transactions, channels, correlator, events, judge, this::offer));
+                new MessageRepair(transactions, channels, correlator, events, judge, this::offer),
+                reader,
+                paused);
         this.table = new TableState(
                 transactions,
                 () -> channels.all().stream().map(RegisteredChannel::id).toList(),
@@ -200,6 +217,12 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             reconcile();
             undeployed = true; // perhaps while this node was down: the next look at the channels counts what is left
             relay.start();
+            Duration poll = Collections.min(List.of(READ_PAUSES, settings.sweepInterval));
+            repeat("read the paused channels", poll, paused::refresh);
+            repeat(
+                    "check for overdue instances and unsent events",
+                    poll.multipliedBy(PAUSE_READS_PER_CHECK),
+                    monitor::check);
             repeat("mark messages whose processes work long", Duration.ofSeconds(1), relay::markLongSteps);
             repeat(
                     "compare parked messages with their dead-letter jobs",
@@ -213,6 +236,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                         "clear and remove finished messages",
                         settings.retentionInterval,
                         () -> retention.run(channels, undeployed));
+                repeat(
+                        "remove old audit entries",
+                        settings.retentionInterval,
+                        () -> retention.purgeAudit(settings.auditRetention));
             }
             if (settings.subscriberEnabled) {
                 repeat("count the backlog of channels", ConsumerPauses.INTERVAL, pauses::refresh);
@@ -273,6 +300,16 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** The deliveries that are stuck on this node, longest first; from local state. */
     public List<StuckDelivery> stuckDeliveries() {
         return deliveries.stuck();
+    }
+
+    /** Overdue instances and unsent events, checked at least every {@code 30 s}; from local state. */
+    public InstanceStatus instanceStatus() {
+        return monitor.status();
+    }
+
+    /** The paused channels, read at least every {@code 5 s}; from local state. */
+    public List<ChannelPause> pausedChannels() {
+        return paused.all();
     }
 
     /** What operators do with messages; works whether the plugin is started or not. */

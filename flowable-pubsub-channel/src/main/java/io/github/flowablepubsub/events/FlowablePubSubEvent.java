@@ -20,7 +20,8 @@ public record FlowablePubSubEvent(InboxEvent event) implements FlowableEvent {
         PUBSUB_MESSAGE_DISCARDED(InboxEvent.Discarded.class),
         PUBSUB_DOUBLE_SUBSCRIPTION(InboxEvent.DoubleSubscription.class),
         PUBSUB_CONSUMER_FAILED(InboxEvent.ConsumerFailed.class),
-        PUBSUB_CONSUMER_RECOVERED(InboxEvent.ConsumerRecovered.class);
+        PUBSUB_CONSUMER_RECOVERED(InboxEvent.ConsumerRecovered.class),
+        PUBSUB_INSTANCE_OVERDUE(InboxEvent.Overdue.class);
 
         private final Class<? extends InboxEvent> of;
 

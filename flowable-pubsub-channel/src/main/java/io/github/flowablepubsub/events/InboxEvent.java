@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -145,4 +146,7 @@ public sealed interface InboxEvent {
 
     /** A channel gets messages again. */
     record ConsumerRecovered(ChannelId channel, String subscription) implements InboxEvent {}
+
+    /** An instance has waited for a message for longer than {@code policy.expectWithin}. Each node reports it, and again after a restart. */
+    record Overdue(WaitingInstance waiting) implements InboxEvent {}
 }

@@ -39,6 +39,14 @@ public final class InboxSession {
         return session.getCustomMapper(EngineMapper.class);
     }
 
+    public ActionMapper actions() {
+        return session.getCustomMapper(ActionMapper.class);
+    }
+
+    public InstanceMapper instances() {
+        return session.getCustomMapper(InstanceMapper.class);
+    }
+
     /**
      * Locks a lane until the transaction ends.
      *

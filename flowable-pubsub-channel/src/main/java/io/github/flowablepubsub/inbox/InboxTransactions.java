@@ -77,7 +77,12 @@ public final class InboxTransactions {
         for (JdbcType numeric : List.of(JdbcType.BIGINT, JdbcType.NUMERIC, JdbcType.DECIMAL)) {
             configuration.getTypeHandlerRegistry().register(OffsetDateTime.class, numeric, new MicrosTypeHandler());
         }
-        for (Class<?> mapper : List.of(InboxMapper.class, OperatorMapper.class, EngineMapper.class)) {
+        for (Class<?> mapper : List.of(
+                InboxMapper.class,
+                OperatorMapper.class,
+                EngineMapper.class,
+                ActionMapper.class,
+                InstanceMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // reads the XML file beside it
             }

@@ -32,6 +32,8 @@ public interface OperatorMapper {
     /** Counts unfinished messages by channel, state and reason; of each state up to the limit. */
     List<InboxGroups.Group> groups(int limit);
 
+    List<InboxGroups.Group> groupsOf(ChannelId channel, MessageState state, int limit);
+
     /** Counts the newest messages, up to the limit, by state and by the hour of their receipt in the last 24 hours. */
     List<InboxGroups.Hour> lastDay(int limit);
 
@@ -66,8 +68,8 @@ public interface OperatorMapper {
     /** Counts open and waiting rows of these channels, of each state and channel up to the limit. */
     List<Count> countUnfinished(Collection<ChannelId> channels, int limit);
 
-    /** Counts parked rows of any channel, up to the limit. */
-    List<Count> countParked(int limit);
+    /** Parked rows, up to the limit for each channel. */
+    List<Count> countParked(Collection<ChannelId> channels, int limit);
 
     /**
      * Finds of each channel the open row that is due for longest, and for how long; of each reason the waiting row that came

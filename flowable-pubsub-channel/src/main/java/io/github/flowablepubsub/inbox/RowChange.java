@@ -22,7 +22,22 @@ public record RowChange(
         @Nullable String error,
         @Nullable WaitTimes waiting,
         boolean alarm,
-        @Nullable MatchKeys awaited) {
+        @Nullable MatchKeys awaited,
+        Triggered triggered) {
+
+    /** A change that triggers nobody. */
+    public RowChange(
+            MessageState state,
+            @Nullable Reason reason,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
+            @Nullable OffsetDateTime failedSince,
+            @Nullable String error,
+            @Nullable WaitTimes waiting,
+            boolean alarm,
+            @Nullable MatchKeys awaited) {
+        this(state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, awaited, Triggered.NONE);
+    }
 
     /**
      * Since when a row waits. It goes on while the row is looked at in vain, suspended receivers and failures of the
@@ -41,19 +56,25 @@ public record RowChange(
             @Nullable OffsetDateTime expiresAt,
             @Nullable OffsetDateTime failedSince,
             @Nullable String error) {
-        this(state, reason, nextAttempt, expiresAt, failedSince, error, null, false, null);
+        this(state, reason, nextAttempt, expiresAt, failedSince, error, null, false, null, Triggered.NONE);
     }
 
     public RowChange at(OffsetDateTime time) {
-        return new RowChange(state, reason, time, expiresAt, failedSince, error, waiting, alarm, awaited);
+        return new RowChange(state, reason, time, expiresAt, failedSince, error, waiting, alarm, awaited, triggered);
     }
 
     public RowChange withWaitTimes(@Nullable WaitTimes since, boolean raised) {
-        return new RowChange(state, reason, nextAttempt, expiresAt, failedSince, error, since, raised, awaited);
+        return new RowChange(
+                state, reason, nextAttempt, expiresAt, failedSince, error, since, raised, awaited, triggered);
     }
 
     /** The same for a row that waits for this. */
     public RowChange awaiting(@Nullable MatchKeys other) {
-        return new RowChange(state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, other);
+        return new RowChange(
+                state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, other, triggered);
+    }
+
+    public static RowChange delivered(Triggered receivers) {
+        return new RowChange(MessageState.DONE, null, null, null, null, null, null, false, null, receivers);
     }
 }

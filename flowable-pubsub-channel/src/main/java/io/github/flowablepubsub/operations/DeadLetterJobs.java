@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.AfterCommit;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
@@ -158,11 +159,14 @@ public final class DeadLetterJobs {
             String id,
             Function<InboxMessage, RowChange> change,
             @Nullable String by,
+            OperatorAction.Kind action,
             String what,
             Function<InboxEvent.Message, InboxEvent> event) {
         InboxSession session = InboxSession.of(context);
         InboxMessage row = session.operators().message(Long.parseLong(id));
         if (row != null && row.state() == MessageState.PARKED && session.change(row, change.apply(row), by)) {
+            session.actions()
+                    .audit(ActionMapper.Subject.of(row, null), action.name(), by, null, "through its dead-letter job");
             AfterCommit.run(() -> {
                 log.info("Message {} ({})", what, row.describe());
                 relay.accept(row.lane());
@@ -186,7 +190,8 @@ public final class DeadLetterJobs {
                     configuration,
                     MessageRepair::opened,
                     null,
-                    "is tried again, as its dead-letter job was moved",
+                    OperatorAction.Kind.RETRY,
+                    "retried, as its dead-letter job was moved",
                     row -> new InboxEvent.Repaired(row, null));
         }
     }
@@ -208,6 +213,7 @@ public final class DeadLetterJobs {
                         job.getJobHandlerConfiguration(),
                         row -> MessageRepair.discarded(row, row.error()),
                         by,
+                        OperatorAction.Kind.DISCARD,
                         "discarded by " + Keys.printable(by == null ? "an unknown user" : by) + ", who deleted its job",
                         row -> new InboxEvent.Discarded(row, null, by));
             }
@@ -247,7 +253,13 @@ public final class DeadLetterJobs {
                 differing.add(row.id());
             }
         }
-        differing.stream().filter(row -> row <= end).forEach(row -> align(transactions, row));
+        for (long row : differing) {
+            if (row <= end && !Thread.currentThread().isInterrupted()) {
+                long begin = System.nanoTime();
+                align(transactions, row);
+                Retention.rest(begin);
+            }
+        }
         return end == Long.MAX_VALUE ? 0 : end;
     }
 

@@ -1,7 +1,10 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -10,127 +13,178 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a message is where it is, in words.
+ * Why a message is in its state, in words.
  *
  * @param channel null when this node does not know it
- * @param blocking the message that it is behind, null when there is none
+ * @param blocking the older message that goes first
  * @param started definitions of which each message of this event starts an instance
  */
 record Explanation(
         InboxMessage message,
         @Nullable RegisteredChannel channel,
         @Nullable InboxMessage blocking,
-        List<String> started) {
+        List<String> started,
+        boolean paused) {
 
+    static Optional<Explanation> read(InboxSession session, ChannelRegistry channels, long id) {
+        InboxMessage message = session.operators().message(id);
+        if (message == null) {
+            return Optional.empty();
+        }
+        RegisteredChannel channel = channels.find(message.channel()).orElse(null);
+        Long blocker = null;
+        if (message.heldBack() && channel != null) {
+            blocker = LaneOrder.barrierOf(session, message, channel.config().policy());
+        }
+        if (blocker == null && (message.state() == MessageState.OPEN || message.heldBack())) {
+            blocker = session.operators().blocker(message);
+        }
+        return Optional.of(new Explanation(
+                message,
+                channel,
+                blocker == null ? null : session.operators().message(blocker),
+                session.engine().startedBy(message),
+                session.actions().pauses().stream()
+                        .anyMatch(pause -> pause.channelId().equals(message.channel()))));
+    }
+
+    /** The diagnosis, with the facts of the row around it. */
     List<String> sentences() {
         List<String> sentences = new ArrayList<>();
         sentences.add("Message " + message.messageId() + " of channel " + message.channel() + " (row " + message.id()
-                + ") was published at " + message.publishedAt() + ", received at " + message.receivedAt()
-                + ", and is about event " + quoted(message.eventKey()) + " with key " + quoted(message.correlationKey())
-                + ".");
-        sentences.add("It is " + stateOf(message) + " after "
-                + (message.attempts() == 1 ? "1 look-up." : message.attempts() + " look-ups."));
-        switch (message.state()) {
-            case OPEN -> sentences.add(open());
-            case WAITING -> waiting(sentences);
-            case PARKED -> parked(sentences);
-            default -> finished(sentences);
+                + ") was published at " + message.publishedAt() + ", received at " + message.receivedAt() + ", and has "
+                + eventAndKey() + ".");
+        sentences.add("It is " + stateOf(message) + " after " + message.attempts()
+                + (message.attempts() == 1 ? " delivery attempt." : " delivery attempts."));
+        Diagnosis diagnosis = diagnosis();
+        sentences.add(diagnosis.cause() + " " + diagnosis.nextStep());
+        if (message.state() == MessageState.WAITING && message.waitingSince() != null) {
+            sentences.add("Waiting since " + message.waitingSince() + "." + alert(message.waitingSince()));
+        }
+        if (message.jobId() != null) {
+            sentences.add(
+                    "Flowable's tools show it as a dead-letter job: moving that retries it, deleting that discards it.");
         }
         if (message.finishedBy() != null) {
             sentences.add(quoted(message.finishedBy()) + " changed it.");
         }
         if (message.error() != null && message.state() != MessageState.DONE) {
-            sentences.add("What happened last: "
-                    + quoted(Reason.reported(message.id(), message.reason(), message.error())) + ".");
-        }
-        if (channel == null) {
-            sentences.add("This node knows no channel " + message.channel() + ": deploy it, or let a node that has it"
-                    + " do the work.");
+            sentences.add(
+                    "Last error: " + quoted(Reason.reported(message.id(), message.reason(), message.error())) + ".");
         }
         return sentences;
     }
 
-    private String open() {
-        OffsetDateTime next = Objects.requireNonNullElse(message.nextAttempt(), message.receivedAt());
+    Diagnosis diagnosis() {
+        if (paused && !message.state().isOutOfQueue()) {
+            return because(
+                    "Channel " + message.channel() + " is paused.",
+                    "Resume the channel. The message does not expire meanwhile.");
+        }
         if (blocking != null) {
-            return behind(blocking) + " It goes first.";
-        } else if (next.isAfter(message.now())) {
-            return "It backs off: the next attempt is at " + next + "; failing since "
-                    + Objects.requireNonNullElse(message.failedSince(), message.receivedAt())
-                    + ". Fix the cause. To have it tried at once, retry it.";
+            return new Diagnosis(
+                    "It is behind row " + blocking.id() + " (message " + blocking.messageId() + ", event "
+                            + quoted(blocking.eventKey()) + ") of the same key, which is older and is "
+                            + stateOf(blocking) + ".",
+                    "Resolve that message first.",
+                    blocking.id());
         }
-        if (is(Reason.IN_WORK)) {
-            return "It is being delivered, and the process takes long. If its node has died, another one takes it.";
-        }
-        return "It is due since " + next
-                + ". A relay takes it next; if it stays, see whether any node relays (health, flowable.pubsub.relay.enabled).";
+        return switch (message.state()) {
+            case OPEN -> open();
+            case WAITING -> waiting();
+            case PARKED -> parked();
+            case DONE, DISCARDED -> finished();
+        };
     }
 
-    private void waiting(List<String> sentences) {
+    private Diagnosis open() {
+        OffsetDateTime next = Objects.requireNonNullElse(message.nextAttempt(), message.receivedAt());
+        if (next.isAfter(message.now())) {
+            return because(
+                    "Delivery has been failing since "
+                            + Objects.requireNonNullElse(message.failedSince(), message.receivedAt())
+                            + ". The next attempt is at " + next + ".",
+                    "Fix the cause. Retry the message to skip the backoff.");
+        } else if (is(Reason.IN_WORK)) {
+            return because(
+                    "It is being delivered, and a process step is still running.",
+                    "Wait. If its node has died, another one takes over.");
+        }
+        return because(
+                "It has been due since " + next + ".",
+                "If it stays open, check that a node runs the relay (health, flowable.pubsub.relay.enabled).");
+    }
+
+    private Diagnosis waiting() {
         if (message.heldBack()) {
-            sentences.add(
-                    blocking == null
-                            ? "Nothing holds it back any more. It goes on within about a minute, by default."
-                            : behind(blocking) + " It is opened when that one is finished: see to that one first.");
+            return because("Nothing holds it back any more.", "It continues within about a minute, by default.");
         } else if (is(Reason.SUSPENDED)) {
-            sentences.add(
-                    "Its receiver is suspended; activate it, and the message is delivered with that commit. It has no"
-                            + " time to live.");
-        } else {
-            sentences.add("It waits for a subscription of event " + quoted(message.eventKey()) + " with key "
-                    + quoted(message.correlationKey()) + ", and is delivered when one commits.");
-            if (message.expiresAt() != null) {
-                sentences.add("Its time to live ends at " + message.expiresAt() + "; after that it is parked, or"
-                        + " discarded, as policy.parking says.");
-            }
+            return because(
+                    "Its receiver is suspended.", "Activate the receiver. The message does not expire meanwhile.");
+        } else if (is(Reason.NO_MATCH) && message.expiresAt() == null) {
+            // Only a reply whose request is unsent waits without a time to live.
+            return because(
+                    "It is a reply, and its receiver has not sent the request yet.",
+                    "Check the send, and retry it if it has failed. The reply is delivered afterwards, and does not expire meanwhile.");
         }
-        if (message.waitingSince() != null) {
-            sentences.add("It waits since " + message.waitingSince() + alarm(message.waitingSince()) + ".");
+        String expiry = "Its time to live ends at " + message.expiresAt() + "; then policy.parking applies.";
+        if (is(Reason.NO_EVENT_DEFINITION)) {
+            return because(
+                    "Event " + quoted(message.eventKey()) + " has no definition.",
+                    "Deploy the event definition. " + expiry);
         }
+        return because(
+                "It waits for a subscription of " + eventAndKey() + ".",
+                "It is delivered as soon as an instance subscribes. " + expiry);
     }
 
-    private String alarm(OffsetDateTime since) {
+    private Diagnosis parked() {
+        return because(
+                Reason.cause(message.reason()),
+                Reason.remedy(message.reason()) + " It stays parked until you retry"
+                        + (is(Reason.AMBIGUOUS) ? ", deliver" : "") + " or discard it.");
+    }
+
+    private Diagnosis finished() {
+        boolean done = message.state() == MessageState.DONE;
+        String cause = "It was " + (done ? "delivered" : "discarded") + " at " + message.finishedAt() + "."
+                + (message.cleared() ? " Its body was cleared." : "");
+        String next = "There is nothing to do.";
+        if (done && !started.isEmpty()) {
+            next += " Each message of event " + quoted(message.eventKey()) + " starts " + String.join(" and ", started)
+                    + ". If an instance still waits for this message, that start consumed it: publish it again, and let the start have an event of its own.";
+        }
+        return new Diagnosis(cause, next, null);
+    }
+
+    private Diagnosis because(String cause, String nextStep) {
+        if (channel == null) {
+            return new Diagnosis(
+                    cause,
+                    "This node knows no channel " + message.channel() + ": deploy it, or use a node that has it. "
+                            + nextStep,
+                    null);
+        }
+        return new Diagnosis(cause, nextStep, null);
+    }
+
+    private String alert(OffsetDateTime since) {
         if (message.alarmedAt() != null) {
-            return ", and raised the alarm at " + message.alarmedAt() + " (policy.buffer.alarmAfter)";
+            return " Alerted at " + message.alarmedAt() + " (policy.buffer.alarmAfter).";
         } else if (channel == null) {
             return "";
         }
         Duration after = channel.config().policy(message.eventKey()).buffer().alarmAfter();
-        return after.isZero()
-                ? "; it raises no alarm (policy.buffer.alarmAfter)"
-                : "; the first look in vain after " + since.plus(after)
-                        + " raises the alarm (policy.buffer.alarmAfter)";
+        return (after.isZero() ? " No alert is set" : " Alerts at " + since.plus(after))
+                + " (policy.buffer.alarmAfter).";
     }
 
-    private void parked(List<String> sentences) {
-        sentences.add("It needs a human, and stays until one acts. " + Reason.advice(message.reason())
-                + " Then retry it" + (is(Reason.AMBIGUOUS) ? ", deliver it to the execution that it is meant for," : "")
-                + " or discard it.");
-        if (channel != null
-                && channel.config().policy(message.eventKey()).parking().deadLetterJob()) {
-            sentences.add(
-                    "Flowable's tools show it as a dead-letter job: moving that retries it, deleting that discards it.");
-        }
-    }
-
-    private void finished(List<String> sentences) {
-        boolean done = message.state() == MessageState.DONE;
-        sentences.add("It was " + (done ? "delivered" : "discarded") + " at " + message.finishedAt()
-                + ". There is nothing to do." + (message.cleared() ? " Its body was cleared." : ""));
-        if (done && !started.isEmpty()) {
-            sentences.add("Each message of event " + quoted(message.eventKey()) + " starts "
-                    + String.join(" and ", started)
-                    + ", also one that comes before another instance waits for it. If one still waits for this message, that"
-                    + " start has taken it: publish it again, and let the start have an event of its own.");
-        }
-    }
-
-    private static String behind(InboxMessage blocking) {
-        return "It is behind row " + blocking.id() + " (message " + blocking.messageId() + ", event "
-                + quoted(blocking.eventKey()) + ") of the same key, which is older and is " + stateOf(blocking) + ".";
+    private String eventAndKey() {
+        return "event " + quoted(message.eventKey()) + " with key " + quoted(message.correlationKey());
     }
 
     private static String stateOf(InboxMessage message) {

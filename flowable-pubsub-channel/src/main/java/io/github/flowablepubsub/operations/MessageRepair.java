@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import com.google.common.base.Strings;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -8,7 +9,9 @@ import io.github.flowablepubsub.correlation.NotReceivingException;
 import io.github.flowablepubsub.delivery.FailureJudge;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -22,12 +25,14 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.Triggered;
 import io.github.flowablepubsub.operations.RepairResult.Busy;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +61,7 @@ public record MessageRepair(
     private static final int MAX_TRIES = 3;
 
     private static final Duration PAUSE = Duration.ofMillis(25);
-    private static final int MAX_ACTOR = 255;
-    private static final int MAX_WHY = 1000;
+
     private static final int MAX_ERROR = 2000;
 
     /** Opens a row as if it were new. What it waited for, or failed with, stays to be read until it is looked up. */
@@ -70,8 +74,9 @@ public record MessageRepair(
         return new RowChange(MessageState.DISCARDED, Reason.named(row.reason()), null, null, null, error);
     }
 
-    RepairResult retry(Seen seen, String actor, Duration patience) {
-        String by = actor(actor);
+    RepairResult retry(Seen seen, String actor, @Nullable String why, Duration patience) {
+        OperatorAction action = new OperatorAction(OperatorAction.Kind.RETRY, actor, why);
+        String by = action.actor();
         Operation opened = (session, row) -> {
             boolean due = row.nextAttempt() == null || !row.nextAttempt().isAfter(row.now());
             if (row.heldBack()) {
@@ -84,25 +89,43 @@ public record MessageRepair(
             }
             return opened(row);
         };
-        return change(seen, patience, by, MessageState.OPEN, opened, row -> {
-            logged(row, "is tried again, repaired by " + by);
+        return change(seen, patience, action, MessageState.OPEN, opened, row -> {
+            logged(row, "retried by " + by);
+            events.publish(new InboxEvent.Repaired(InboxEvent.Message.of(row), by));
+        });
+    }
+
+    RepairResult edit(Seen seen, MessageEditor editor, InboxContent content, String actor, String why) {
+        OperatorAction action = new OperatorAction(OperatorAction.Kind.EDIT, actor, why);
+        String by = action.actor();
+        Operation edited = (session, row) -> {
+            String problem = editor.apply(session, row, content);
+            if (problem != null) {
+                throw refused(row, problem);
+            }
+            return opened(row);
+        };
+        return change(seen, PATIENCE, action, MessageState.OPEN, edited, row -> {
+            logged(row, "edited and retried by " + by + ": " + action.why());
             events.publish(new InboxEvent.Repaired(InboxEvent.Message.of(row), by));
         });
     }
 
     RepairResult discard(Seen seen, String actor, String why, Duration patience) {
-        String by = actor(actor);
-        String reason = required("reason", why);
-        Operation discarded = (session, row) -> discarded(row, error("Discarded: " + reason, row.error()));
-        return change(seen, patience, by, MessageState.DISCARDED, discarded, row -> {
+        OperatorAction action = new OperatorAction(OperatorAction.Kind.DISCARD, actor, why);
+        String by = action.actor();
+        String reason = action.why();
+        Operation discarded = (session, row) -> discarded(row, prefixedError("Discarded: " + reason, row));
+        return change(seen, patience, action, MessageState.DISCARDED, discarded, row -> {
             logged(row, "discarded by " + by + ": " + reason);
             events.publish(new InboxEvent.Discarded(InboxEvent.Message.of(row), null, by));
         });
     }
 
     RepairResult park(Seen seen, String actor, String why) {
-        String by = actor(actor);
-        String reason = required("reason", why);
+        OperatorAction action = new OperatorAction(OperatorAction.Kind.PARK, actor, why);
+        String by = action.actor();
+        String reason = action.why();
         Operation parked = (session, row) -> {
             if (row.state() == MessageState.PARKED) {
                 throw refused(row, "It is parked already");
@@ -111,22 +134,20 @@ public record MessageRepair(
             String error = error("Parked by hand: " + reason, Reason.withoutPayload(row.reason(), row.error()));
             return new RowChange(MessageState.PARKED, Reason.PARKED_BY_OPERATOR, null, null, null, error);
         };
-        return change(seen, PATIENCE, by, MessageState.PARKED, parked, row -> {
+        return change(seen, PATIENCE, action, MessageState.PARKED, parked, row -> {
             logged(row, "parked by " + by + ": " + reason);
             events.publish(new InboxEvent.Parked(InboxEvent.Message.of(row), Reason.PARKED_BY_OPERATOR, by));
         });
     }
 
     /** Delivers a parked message to this receiver alone, by the id of its execution or instance. */
-    RepairResult deliver(Seen seen, String receiver, String actor) {
-        String by = actor(actor);
-        String to = required("receiver", receiver);
+    RepairResult deliver(Seen seen, String receiver, String actor, @Nullable String why) {
+        OperatorAction action = new OperatorAction(OperatorAction.Kind.DELIVER, actor, why);
+        String by = action.actor();
+        String to = OperatorAction.required("receiver", receiver);
         long start = System.nanoTime();
-        Operation delivered = (session, row) -> {
-            deliver(session, row, to);
-            return new RowChange(MessageState.DONE, null, null, null, null, null);
-        };
-        return change(seen, PATIENCE, by, MessageState.DONE, delivered, row -> {
+        Operation delivered = (session, row) -> RowChange.delivered(deliver(session, row, to));
+        return change(seen, PATIENCE, action, MessageState.DONE, delivered, row -> {
             logged(row, "delivered to " + to + ", which " + by + " has chosen");
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             Duration delay = Duration.between(row.publishedAt(), row.now()).plus(took);
@@ -136,7 +157,7 @@ public record MessageRepair(
         });
     }
 
-    private void deliver(InboxSession session, InboxMessage row, String receiver) {
+    private Triggered deliver(InboxSession session, InboxMessage row, String receiver) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED) {
             throw refused(row, "It is " + row.state() + "; only a parked message is delivered to whom one has chosen");
@@ -148,7 +169,11 @@ public record MessageRepair(
         if (message == null) {
             throw refused(row, "Its body was cleared after policy.retention.payload; have the publisher send it again");
         }
-        correlator.deliverTo(channel, message, receiver);
+        if (session.actions().pauses().stream()
+                .anyMatch(pause -> pause.channelId().equals(row.channel()))) {
+            throw refused(row, "Channel " + row.channel() + " is paused; resume it first");
+        }
+        return correlator.deliverTo(channel, message, receiver);
     }
 
     private static void logged(InboxMessage row, String what) {
@@ -216,7 +241,7 @@ public record MessageRepair(
     private RepairResult change(
             Seen seen,
             Duration patience,
-            String by,
+            OperatorAction action,
             MessageState to,
             Operation operation,
             Consumer<InboxMessage> committed) {
@@ -226,7 +251,7 @@ public record MessageRepair(
         int races = 0;
         do {
             try {
-                InboxMessage row = transactions.call(session -> tryOnce(session, seen, by, inLane, operation));
+                InboxMessage row = transactions.call(session -> tryOnce(session, seen, action, inLane, operation));
                 if (row != null) {
                     committed.accept(row);
                     relay.accept(row.lane());
@@ -249,13 +274,13 @@ public record MessageRepair(
                 && !Thread.currentThread().isInterrupted());
         return new Busy(
                 seen.id(),
-                "Messages of its key are in work, or others changed it at the same time; tried for "
+                "Messages of its key are being delivered, or others changed it at the same time; tried for "
                         + patience.toMillis() + " ms");
     }
 
     /** Returns the row as it was; null when the lane is locked. */
     private static @Nullable InboxMessage tryOnce(
-            InboxSession session, Seen seen, String by, boolean inLane, Operation operation) {
+            InboxSession session, Seen seen, OperatorAction action, boolean inLane, Operation operation) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
             if (!session.lock(row.lane())) {
@@ -266,7 +291,10 @@ public record MessageRepair(
         if (row != null && row.seen().equals(seen)) {
             if (row.state().successors().isEmpty()) {
                 throw refused(row, "It is " + row.state() + ", which is final");
-            } else if (session.change(row, operation.of(session, row), by)) {
+            }
+            RowChange change = operation.of(session, row);
+            if (session.change(row, change, action.actor())) {
+                audit(session, action, row, change);
                 return row;
             }
         }
@@ -274,13 +302,25 @@ public record MessageRepair(
         throw new NotDoneException(new NotAsSeen(seen.id(), now == null ? null : now.state()));
     }
 
+    private static void audit(InboxSession session, OperatorAction action, InboxMessage before, RowChange change) {
+        String detail = ("was " + before.state() + " " + Strings.nullToEmpty(before.reason())).strip();
+        InboxMessage subject = before;
+        if (action.kind() == OperatorAction.Kind.EDIT) {
+            // Filed under the corrected key, so that the order still shows the edit when the row is gone.
+            subject = Objects.requireNonNull(session.operators().message(before.id()));
+            detail += ", key " + Objects.requireNonNullElse(before.correlationKey(), "unknown");
+        }
+        action.audit(
+                session, ActionMapper.Subject.of(subject, change.triggered().firstInstance()), detail);
+    }
+
     private RepairResult failed(Seen seen, Throwable failure) {
         if (judge.kind(failure) != FailureKind.PROCESS) {
             log.debug("An operator's change of row {} failed", seen.id(), failure);
             return new Busy(
                     seen.id(),
-                    "The database gave way (" + DatabaseFailures.summary(failure)
-                            + "); if that was at the commit, it may be done all the same: look again");
+                    "The database failed (" + DatabaseFailures.summary(failure)
+                            + "); if that was at the commit, the change may have been saved: reload the message");
         }
         log.debug("The process failed at what an operator delivered, row {}", seen.id(), failure);
         return new Refused(
@@ -293,16 +333,13 @@ public record MessageRepair(
         return Keys.text(before == null ? text : text + ". Before: " + before, MAX_ERROR);
     }
 
-    private static String actor(String actor) {
-        return Keys.text(required("actor", actor), MAX_ACTOR);
-    }
-
-    private static String required(String what, @Nullable String value) {
-        if (value == null || value.isBlank()) {
-            throw new IllegalArgumentException(
-                    "The " + what + " is missing: what operators do to messages says who did it"
-                            + " and why. Give a text of 1 to " + MAX_WHY + " characters");
+    /** Adds the operator's words to the part of the row's error that everybody may read. */
+    private static String prefixedError(String text, InboxMessage row) {
+        ErrorText before = ErrorText.parse(row.reason(), row.error());
+        String summary = error(text, Strings.emptyToNull(before.summary()));
+        if (summary.equals(Reason.withoutPayload(row.reason(), summary))) {
+            return summary;
         }
-        return Keys.text(value.strip(), MAX_WHY);
+        return Keys.text(new ErrorText(summary, before.details()).stored(), MAX_ERROR);
     }
 }

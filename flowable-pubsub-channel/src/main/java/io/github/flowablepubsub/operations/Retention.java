@@ -133,7 +133,7 @@ public final class Retention {
     }
 
     /** Rests as long as a batch took, to leave half of a connection's time to those who deliver messages. */
-    private static void rest(long begin) {
+    static void rest(long begin) {
         LockSupport.parkNanos(System.nanoTime() - begin);
     }
 
@@ -144,6 +144,10 @@ public final class Retention {
     public int step(ChannelId channel, Duration payload, Duration window) {
         BiConsumer<InboxSession, List<Finished>> remove = (session, finished) -> {
             session.inbox().releaseKeys(channel, finished);
+            List<Finished> originals = session.actions().originalKeys(ids(finished));
+            if (!originals.isEmpty()) {
+                session.inbox().releaseKeys(channel, originals);
+            }
             session.inbox().removeMatchKeys(ids(finished));
             session.operators().remove(ids(finished));
         };
@@ -214,5 +218,18 @@ public final class Retention {
             });
         }
         return page.size() < BATCH ? "" : page.get(BATCH - 1).orderKey();
+    }
+
+    /** Removes audit entries of this age. */
+    public void purgeAudit(Duration age) {
+        int rows;
+        do {
+            long begin = System.nanoTime();
+            rows = transactions.call(session -> {
+                List<Long> ids = session.actions().auditOlderThan(TimeUnit.MICROSECONDS.convert(age), BATCH);
+                return ids.isEmpty() ? 0 : session.actions().removeAudit(ids);
+            });
+            rest(begin);
+        } while (rows == BATCH && !Thread.currentThread().isInterrupted());
     }
 }

@@ -42,7 +42,7 @@ public final class TableState {
     /** Between two looks at the table. */
     public static final Duration PERIOD = Duration.ofSeconds(10);
 
-    /** Rows are counted up to this number, for each channel and state; parked ones for all channels together. */
+    /** Rows are counted up to this number, for each channel and state. */
     public static final int MAX_ROWS = 100_000;
 
     /** So many channels are looked for in the table, beside those that are known. */
@@ -144,7 +144,7 @@ public final class TableState {
             if (!failing) {
                 failing = true;
                 log.warn(
-                        "Can't read how the inbox table stands; metrics and health go on with the values of {}: {}",
+                        "Can't read the inbox statistics; metrics and health keep the values of {}: {}",
                         last.at() == null ? "none" : last.at(),
                         DatabaseFailures.summary(e));
             }
@@ -157,12 +157,13 @@ public final class TableState {
         for (MessageState state : InboxFilter.UNFINISHED.states()) {
             known.forEach(channel -> rows.put(new Rows(channel.key(), state), 0L));
         }
-        List<Count> counts = new ArrayList<>(table.countParked(MAX_ROWS));
+        List<Count> counts = new ArrayList<>();
         // Rows of a channel that nobody knows any more stay, and count.
         Set<ChannelId> all = new LinkedHashSet<>(known);
         all.addAll(table.channels(known.size() + MAX_CHANNELS));
         if (!all.isEmpty()) {
             counts.addAll(table.countUnfinished(all, MAX_ROWS));
+            counts.addAll(table.countParked(all, MAX_ROWS));
         }
         counts.forEach(count -> rows.merge(new Rows(count.channelKey(), count.state()), count.rows(), Long::sum));
         Map<MessageState, Duration> oldest = new EnumMap<>(MessageState.class);

@@ -1,9 +1,13 @@
 package io.github.flowablepubsub.subscriber;
 
+import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.inbox.PausedChannels;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,9 +20,11 @@ public final class ConsumerPauses {
 
     private final ChannelRegistry channels;
     private final MessageStore store;
+    private final PausedChannels paused;
     private final Set<ChannelId> atBacklog = ConcurrentHashMap.newKeySet();
 
-    public ConsumerPauses(ChannelRegistry channels, MessageStore store) {
+    public ConsumerPauses(ChannelRegistry channels, MessageStore store, PausedChannels paused) {
+        this.paused = paused;
         this.channels = channels;
         this.store = store;
     }
@@ -26,6 +32,10 @@ public final class ConsumerPauses {
     /** Null if the channel is to be consumed. Never blocks. */
     @Nullable
     String reason(ChannelId channel) {
+        ChannelPause pause = paused.find(channel).orElse(null);
+        if (pause != null && (pause.scope() == ChannelPause.Scope.CONSUMPTION || acksAfterCorrelation(channel))) {
+            return "it was paused by " + Keys.printable(pause.actor());
+        }
         return atBacklog.contains(channel)
                 ? "it has more unfinished messages than consumer.pauseAtBacklog, and resumes below half of that"
                 : null;
@@ -37,6 +47,7 @@ public final class ConsumerPauses {
     }
 
     void refresh(RegisteredChannel channel) {
+        paused.ensureLoaded();
         long limit = channel.config().consumer().pauseAtBacklog();
         long backlog = limit == 0 ? 0 : store.backlog(channel.id(), (int) Math.min(limit, Integer.MAX_VALUE - 1) + 1);
         if (backlog > limit) {
@@ -44,5 +55,12 @@ public final class ConsumerPauses {
         } else if (limit == 0 || 2 * backlog < limit) {
             atBacklog.remove(channel.id());
         }
+    }
+
+    /** Such a channel stores nothing that it can't deliver, and nacks would use up Pub/Sub's delivery attempts. */
+    private boolean acksAfterCorrelation(ChannelId channel) {
+        return channels.find(channel)
+                .filter(found -> found.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION)
+                .isPresent();
     }
 }

@@ -26,7 +26,7 @@
 
     <sql id="publication">
         MESSAGE_ID_, <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_,
-            BODY_HASH_, ATTRIBUTES_, CLEARED_
+            coalesce(ORIGINAL_HASH_, BODY_HASH_) BODY_HASH_, coalesce(ORIGINAL_ATTRIBUTES_, ATTRIBUTES_) ATTRIBUTES_, CLEARED_
         from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
     </sql>
 
@@ -57,7 +57,8 @@
     </update>
 
     <select id="keyHolders" resultType="io.github.flowablepubsub.inbox.InboxMapper$Holder" flushCache="true">
-        <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, i.BODY_HASH_, i.EVENT_KEY_,
+        <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then i.ORIGINAL_HASH_ else i.BODY_HASH_ end BODY_HASH_,
+            case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then null else i.EVENT_KEY_ end EVENT_KEY_,
             case when i.ID_ is null or (i.STATE_ in ('DONE', 'DISCARDED')
                     and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
                 or (i.STATE_ = 'DISCARDED' and i.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION')
@@ -141,7 +142,8 @@
     </select>
 
     <!-- A statement of its own after the lock: it must see what the last holder did. Its questions are ordered reads of the first
-         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is MessageMemory.SMALL. -->
+         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is MessageMemory.SMALL. A paused channel has no open message, so a pause
+    applies to every node from its commit. -->
     <select id="oldestOpen" resultType="io.github.flowablepubsub.inbox.InboxRow" flushCache="true">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
@@ -182,6 +184,8 @@
         from ${prefix}FLW_PUBSUB_INBOX r
         where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
             and r.ORDER_KEY_ = #{orderKey} and r.STATE_ = 'OPEN'
+            and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
+                where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
         limit 1
     </select>
@@ -224,6 +228,8 @@
             EXPIRES_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.expiresAt"/></include>,
             FAILED_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.failedSince"/></include>,
             LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR}, LAST_ERROR_),
+            INSTANCE_ID_ = #{change.triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
+            TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
             ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,

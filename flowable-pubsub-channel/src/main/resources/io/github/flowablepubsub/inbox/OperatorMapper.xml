@@ -5,6 +5,9 @@
     <!-- Asked for the order of ids, MySQL walks the primary key, through all finished rows. -->
     <sql id="byState"><if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_STATE)</if></sql>
 
+    <!-- Always true. Without it PostgreSQL can't use its partial indexes, and reads all finished rows. -->
+    <sql id="partialIndex"><if test="_databaseId == 'postgres'">and ORDER_KEY_ >= ''</if></sql>
+
     <!-- The columns of an InboxMessage, in the order of its components. -->
     <sql id="inboxMessage">
         i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.MESSAGE_ID_, i.EVENT_KEY_, i.CORRELATION_KEY_, i.ORDER_KEY_,
@@ -41,6 +44,7 @@
             <if test="!filter.anyChannel()">and
                 <choose><when test="filter.messageId != null">i.CHANNEL_KEY_</when>
                 <otherwise>concat(i.CHANNEL_KEY_, '')</otherwise></choose> = #{filter.channelKey}</if>
+            <if test="s.name() == 'OPEN'"><include refid="partialIndex"/></if>
             <if test="filter.channelTenantId != null">and i.CHANNEL_TENANT_ID_ = #{filter.channelTenantId}</if>
             <if test="filter.reason != null">and i.REASON_ = #{filter.reason}</if>
             <if test="filter.eventKey != null">and i.EVENT_KEY_ = #{filter.eventKey}</if>
@@ -66,7 +70,7 @@
             <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_,
             max(ID_) NEWEST_
         from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
-            where STATE_ = '${state}' order by STATE_ limit #{limit}) in_${state}
+            where STATE_ = '${state}' <include refid="partialIndex"/> order by STATE_ limit #{limit}) in_${state}
         group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
     </sql>
 
@@ -74,6 +78,15 @@
         <include refid="pubsub.select"/> <include refid="group"><property name="state" value="OPEN"/></include>
         union all select <include refid="group"><property name="state" value="WAITING"/></include>
         union all select <include refid="group"><property name="state" value="PARKED"/></include>
+    </select>
+
+    <select id="groupsOf" resultType="io.github.flowablepubsub.inbox.InboxGroups$Group" flushCache="true">
+        <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
+            <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_, max(ID_) NEWEST_
+        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = '${state}' and ORDER_KEY_ >= ' '
+            limit #{limit}) g
+        group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
     </select>
 
     <select id="lastDay" resultType="io.github.flowablepubsub.inbox.InboxGroups$Hour" flushCache="true">
@@ -138,12 +151,15 @@
         </foreach>
     </select>
 
-    <!-- Without the lower bound H2 takes another index, and sorts. -->
     <select id="countParked" resultType="io.github.flowablepubsub.inbox.OperatorMapper$Count" flushCache="true">
-        select CHANNEL_KEY_, 'PARKED' STATE_, count(*) ROWS_ from (
-            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/> where STATE_ = 'PARKED' and ID_ > 0
-            order by STATE_, ID_ limit #{limit}) p
-        group by CHANNEL_KEY_
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+            select max(CHANNEL_KEY_) CHANNEL_KEY_, 'PARKED' STATE_, count(*) ROWS_ from (
+                select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+                <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_LANE)</if>
+                where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId} and STATE_ = 'PARKED' and ORDER_KEY_ >= ' '
+                order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) p_${i}
+            having count(*) > 0
+        </foreach>
     </select>
 
     <!-- How long ago something was, in microseconds. -->
@@ -171,6 +187,8 @@
             select NEXT_ATTEMPT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
                 and STATE_ = 'OPEN' and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
+            and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
+                where p.CHANNEL_KEY_ = #{c.key} and p.CHANNEL_TENANT_ID_ = #{c.tenantId} and p.SCOPE_ is not null)
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit 1) o_${i}
         </foreach>
     </select>
@@ -229,7 +247,8 @@
 
     <update id="clear">
         update ${prefix}FLW_PUBSUB_INBOX
-        set PAYLOAD_ = null, PAYLOAD_BYTES_ = null, ATTRIBUTES_ = '{}', LAST_ERROR_ = null, CLEARED_ = 1
+        set PAYLOAD_ = null, PAYLOAD_BYTES_ = null, ATTRIBUTES_ = '{}', LAST_ERROR_ = null, CLEARED_ = 1,
+            ORIGINAL_BYTES_ = null, ORIGINAL_ATTRIBUTES_ = null
         where ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>

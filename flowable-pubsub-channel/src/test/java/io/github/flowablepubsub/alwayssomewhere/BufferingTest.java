@@ -120,7 +120,7 @@ public class BufferingTest {
             assertThat(lines.all().stream().filter(line -> line.startsWith("WARN") && line.contains(row.messageId())))
                     .singleElement()
                     .asString()
-                    .contains("waits since", "goes on until", "channel bald", "key einmal")
+                    .contains("waiting since", "buffered until", "channel bald", "key einmal")
                     .doesNotContain("4711");
         }
     }

@@ -37,4 +37,11 @@ class ReasonTest {
         assertThat(Reason.withoutPayload(reason, "x.YException" + Reason.MESSAGES + "geheim"))
                 .isEqualTo("x.YException");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PROCESS_FAILED", "UNREADABLE"})
+    void errorsOfEarlierReleasesKeepTheirSummary(String reason) {
+        assertThat(Reason.withoutPayload(reason, "x.YException. Messages of the exceptions: geheim"))
+                .isEqualTo("x.YException");
+    }
 }

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
@@ -56,27 +57,26 @@ class ExplainTest {
         assertThat(explain(first))
                 .contains(
                         "Message " + first.messageId() + " of channel wartet (row " + first.id() + ")",
-                        "It is WAITING as NO_MATCH after 1 look-up.",
+                        "It is WAITING as NO_MATCH after 1 delivery attempt.",
                         "waits for a subscription of event a with key 1",
                         "Its time to live ends at ",
-                        "It waits since ",
-                        "; the first look in vain after ");
+                        "Waiting since ",
+                        ". Alerts at ");
         InboxTable.Row second = publish("wartet", "a", "1", "WAITING");
         assertThat(explain(second))
                 .contains("It is behind row " + first.id() + " (message " + first.messageId()
                         + ", event a) of the same key,"
-                        + " which is older and is WAITING as NO_MATCH. It is opened when that one is finished");
+                        + " which is older and is WAITING as NO_MATCH. Resolve that message first");
     }
 
     @Test
     void aWaitingMessageNamesItsAlarm() {
         InboxTable.Row row = publish("bald", "a", "7", "WAITING");
-        Lab.eventually("alarm", () -> explain(row).contains("raised the alarm at "));
+        Lab.eventually("alarm", () -> explain(row).contains("Alerted at "));
         InboxMessage message = lab.node.pubsub.inbox().get(row.id()).orElseThrow();
         assertThat(explain(row))
-                .contains("It waits since " + message.waitingSince() + ", and raised the alarm at "
-                        + message.alarmedAt());
-        assertThat(explain(publish("still", "a", "8", "WAITING"))).contains("; it raises no alarm");
+                .contains("Waiting since " + message.waitingSince() + ". Alerted at " + message.alarmedAt());
+        assertThat(explain(publish("still", "a", "8", "WAITING"))).contains(". No alert is set");
     }
 
     @Test
@@ -85,7 +85,7 @@ class ExplainTest {
         assertThat(explain(row))
                 .contains(
                         "It is PARKED as NO_MATCH",
-                        "See whether its instance ended, never started, or has another key",
+                        "Check whether its instance ended, never started, or has another key",
                         "as a dead-letter job",
                         "No subscription for event a that matches");
     }
@@ -94,12 +94,12 @@ class ExplainTest {
     void oneThatBacksOffSaysUntilWhen_andIsAheadOfTheNext_withoutItsBodysWords() {
         lab.startOrder("fehler", "5");
         InboxTable.Row first = publish("zurueck", "a", "5", "OPEN");
-        Lab.eventually("failed", () -> explain(first).contains("It backs off: the next attempt is at "));
+        Lab.eventually("failed", () -> explain(first).contains("The next attempt is at "));
         assertThat(explain(first))
                 .contains("see LAST_ERROR_ of row " + first.id())
                 .doesNotContain("geheim");
         assertThat(explain(publish("zurueck", "b", "5", "OPEN")))
-                .contains("It is behind row " + first.id() + " ", "It goes first.");
+                .contains("It is behind row " + first.id() + " ", "Resolve that message first.");
     }
 
     private static String audit(String key, String event) {
@@ -147,5 +147,60 @@ class ExplainTest {
                 + " where ID_ = " + row.id());
         assertThat(explain(row))
                 .contains("This node knows no channel fort", "Its reason is unknown to this version (eigener)");
+    }
+
+    @Test
+    void aHeldBackMessageNamesItsBlocker_withStrictOrder() {
+        lab.channel("strict", "{\"order\": \"strict\"}", "{\"jsonField\": \"typ\"}");
+        InboxTable.Row first = publish("strict", "a", "30", "WAITING");
+        assertThat(explain(publish("strict", "b", "30", "WAITING"))).contains("It is behind row " + first.id() + " ");
+    }
+
+    @Test
+    void aHeldBackMessageNamesItsBlocker_whenThatIsParked() {
+        lab.channel(
+                "later",
+                "{\"buffer\": {\"timeToLive\": \"PT0S\"}, \"parking\": {\"laterMessages\": \"wait\"}}",
+                "{\"jsonField\": \"typ\"}");
+        InboxTable.Row first = publish("later", "a", "31", "PARKED");
+        assertThat(explain(publish("later", "b", "31", "WAITING")))
+                .contains("It is behind row " + first.id() + " ", "PARKED");
+    }
+
+    @Test
+    void anOperatorsReasonIsShownWhole_andTheBodyIsNot() {
+        InboxTable.Row row = publish("wartet", "b", "32", "WAITING");
+        lab.inbox.sql(
+                "update FLW_PUBSUB_INBOX set STATE_ = 'PARKED', REASON_ = 'UNREADABLE', LAST_ERROR_ = 'geheim' where ID_ = "
+                        + row.id());
+        PubSubInboxService inbox = lab.node.pubsub.inbox();
+        inbox.discard(
+                inbox.get(row.id()).orElseThrow().seen(),
+                "erika",
+                "sent twice. Messages of the exceptions: see ‖ ticket 7");
+        assertThat(explain(row)).contains("sent twice", "ticket 7").doesNotContain("geheim");
+    }
+
+    @Test
+    void manyExpiriesAreSummarized() {
+        lab.channel("flood", "{\"buffer\": {\"timeToLive\": \"PT0S\"}, \"parking\": {\"deadLetterJob\": false}}");
+        try (LogLines log = new LogLines()) {
+            for (int i = 0; i < 200; i++) {
+                lab.publish("flood", Models.completion("f" + i, 1));
+            }
+            Lab.eventually(
+                    "parked",
+                    () -> lab.inbox
+                                    .rows("CHANNEL_KEY_ = 'flood' and STATE_ = 'PARKED'")
+                                    .size()
+                            == 200);
+            assertThat(log.all().stream()
+                            .filter(line -> line.startsWith("WARN Message parked"))
+                            .count())
+                    .isBetween(20L, 180L);
+            Lab.eventually(
+                    "summary",
+                    () -> log.all().toString().contains("more messages of channel flood were parked as NO_MATCH"));
+        }
     }
 }

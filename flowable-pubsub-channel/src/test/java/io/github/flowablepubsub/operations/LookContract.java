@@ -98,7 +98,7 @@ public interface LookContract {
         Collections.reverse(newest);
         assertThat(walk(filter, true)).isEqualTo(newest);
         assertThatThrownBy(() -> service().find(filter, 0, PubSubInboxService.MAX_PAGE + 1))
-                .hasMessage("A page of inbox messages has a limit of 1001, allowed: 1 to 1000");
+                .hasMessage("A page has a limit of 1001, allowed: 1 to 1000");
         assertThatThrownBy(() -> filter.withStates(List.of())).hasMessageContaining("names no state");
     }
 

@@ -101,7 +101,7 @@ public interface OperatorRowContract {
             assertThat(after.attempts()).isEqualTo(what.equals("retry") ? 0 : 1);
             assertThat(by(row)).isEqualTo("erika");
             String error = what.equals("discard")
-                    ? "Discarded: weg damit. Before: alt"
+                    ? "Discarded: weg damit" + (name.equals("HELD_BACK") ? " ‖ alt" : ". Before: alt")
                     // What a process said before it was held back stays with its row: it may quote the body.
                     : "Parked by hand: spaeter" + (name.equals("HELD_BACK") ? "" : ". Before: alt");
             assertThat(after.error()).isEqualTo(what.equals("retry") ? "alt" : error);

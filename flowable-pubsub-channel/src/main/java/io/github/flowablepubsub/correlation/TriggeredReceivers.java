@@ -1,0 +1,30 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.inbox.Triggered;
+import java.util.List;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventsubscription.api.EventSubscription;
+
+/** Names the instance that a delivery has just triggered or started. It reads only the entity cache, and runs no statement. */
+final class TriggeredReceivers {
+    private TriggeredReceivers() {}
+
+    static List<Triggered.Receiver> of(EventSubscription subscription) {
+        EntityCache entities = CommandContextUtil.getEntityCache(Context.getCommandContext());
+        if (Receivers.isCase(subscription)) {
+            return CmmnReceivers.triggered(subscription, entities);
+        }
+        String activity = subscription.getActivityId();
+        if (subscription.getProcessInstanceId() != null) {
+            return List.of(new Triggered.Receiver(subscription.getProcessInstanceId(), activity));
+        }
+        return entities.findInCache(ExecutionEntity.class).stream()
+                .filter(execution -> execution.isInserted() && execution.isProcessInstanceType())
+                .filter(instance -> subscription.getProcessDefinitionId().equals(instance.getProcessDefinitionId()))
+                .map(instance -> new Triggered.Receiver(instance.getId(), activity))
+                .toList();
+    }
+}

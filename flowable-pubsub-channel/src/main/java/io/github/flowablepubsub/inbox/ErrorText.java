@@ -1,0 +1,41 @@
+package io.github.flowablepubsub.inbox;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error in two parts, which {@code LAST_ERROR_} holds with a separator between them.
+ *
+ * @param summary never quotes the body, so every operator may read it
+ * @param details may quote the body
+ */
+@Internal
+public record ErrorText(String summary, String details) {
+
+    /** Reserved: {@link #stored()} removes it from the summary. */
+    static final String SEPARATOR = " ‖ ";
+
+    /** Only in rows that earlier releases wrote. */
+    private static final String LEGACY_SEPARATOR = ". Messages of the exceptions: ";
+
+    /** Reads a stored error. Text of unknown origin counts as details. */
+    public static ErrorText parse(@Nullable String reason, @Nullable String error) {
+        Reason known = Reason.named(reason);
+        if (error == null || (known != null && !known.mayQuoteBody())) {
+            return new ErrorText(Strings.nullToEmpty(error), "");
+        }
+        boolean legacy =
+                !error.contains(SEPARATOR) && known != null && (known.isFailure() || known == Reason.UNREADABLE);
+        String separator = legacy ? LEGACY_SEPARATOR : SEPARATOR;
+        int end = error.indexOf(separator);
+        if (end < 0) {
+            return new ErrorText("", error);
+        }
+        return new ErrorText(error.substring(0, end), error.substring(end + separator.length()));
+    }
+
+    public String stored() {
+        return summary.replace("‖", "||") + SEPARATOR + details;
+    }
+}

@@ -1,0 +1,65 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.inbox.InboxTransactions;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.PausedChannels;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Pauses and resumes inbound channels. */
+record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, PausedChannels paused) {
+    private static final Logger log = LoggerFactory.getLogger(ChannelControl.class);
+
+    void pause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
+        if (!channels.isDeployed(channel)) {
+            throw new IllegalArgumentException("There is no inbound Pub/Sub channel " + channel + "; deployed: "
+                    + channels.all().stream().map(RegisteredChannel::id).toList());
+        }
+        try {
+            writePause(channel, scope, action);
+        } catch (RuntimeException e) {
+            if (!DatabaseFailures.isDuplicateKey(e)) {
+                throw e;
+            }
+            writePause(channel, scope, action); // another operator inserted the row first
+        }
+        log.warn(
+                "Channel {} paused ({}) by {}: {}",
+                channel,
+                scope,
+                Keys.printable(action.actor()),
+                Keys.printable(action.why()));
+        paused.refresh();
+    }
+
+    private void writePause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
+        transactions.call(session -> {
+            if (session.actions().updatePause(channel, scope.name(), action.actor(), action.why()) == 0) {
+                session.actions().insertPause(channel, scope.name(), action.actor(), action.why());
+            }
+            action.audit(session, ActionMapper.Subject.of(channel, null), "scope " + scope);
+            return true;
+        });
+    }
+
+    boolean resume(ChannelId channel, OperatorAction action) {
+        boolean resumed = transactions.call(session -> {
+            if (session.actions().updatePause(channel, null, action.actor(), action.why()) == 0) {
+                return false;
+            }
+            action.audit(session, ActionMapper.Subject.of(channel, null), "was paused");
+            return true;
+        });
+        if (resumed) {
+            log.info("Channel {} resumed by {}", channel, Keys.printable(action.actor()));
+        }
+        paused.refresh();
+        return resumed;
+    }
+}

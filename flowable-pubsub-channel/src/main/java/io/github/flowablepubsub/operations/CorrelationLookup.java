@@ -1,0 +1,72 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.InstanceMapper;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventregistry.api.EventDefinition;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.model.EventPayload;
+
+/** Relates readable correlation keys to running instances, whose subscriptions only hold a hash of the key. */
+final class CorrelationLookup {
+    private final InstanceMapper mapper;
+    private final Set<String> parameters = new TreeSet<>();
+
+    /** Names of variables that probably hold a whole correlation key. */
+    private final Set<String> variables;
+
+    CorrelationLookup(InstanceMapper mapper, ChannelRegistry channels) {
+        this.mapper = mapper;
+        this.variables = new TreeSet<>(channels.correlationVariables());
+        EventRepositoryService repository = CommandContextUtil.getEventRepositoryService();
+        for (EventDefinition definition :
+                repository.createEventDefinitionQuery().latestVersion().list()) {
+            List<String> names = repository.getEventModelById(definition.getId()).getCorrelationParameters().stream()
+                    .map(EventPayload::getName)
+                    .toList();
+            parameters.addAll(names);
+            if (names.size() == 1) {
+                variables.addAll(names);
+            }
+        }
+    }
+
+    /** Instances that subscribe with this key: a single value, or {@code a=1,b=2}. */
+    List<String> subscribers(String key, int limit) {
+        List<Map<String, Object>> readings = new ArrayList<>();
+        parameters.forEach(name -> readings.add(Map.of(name, key)));
+        Map<String, Object> composite = new HashMap<>();
+        for (String part : key.split(",", -1)) {
+            String[] pair = part.split("=", 2);
+            if (pair.length == 2) {
+                composite.put(pair[0], pair[1]);
+            }
+        }
+        if (!composite.isEmpty()) {
+            readings.add(composite);
+        }
+        if (readings.isEmpty()) {
+            return List.of();
+        }
+        return mapper.subscribers(
+                readings.stream()
+                        .map(CommandContextUtil.getEventRegistry()::generateKey)
+                        .toList(),
+                limit);
+    }
+
+    List<String> withVariable(String key, int limit) {
+        return variables.isEmpty() ? List.of() : mapper.withVariable(variables, key, limit);
+    }
+
+    List<String> keysOf(Collection<String> instances) {
+        return variables.isEmpty() ? List.of() : mapper.variableValues(instances, variables);
+    }
+}

@@ -1,0 +1,120 @@
+package io.github.flowablepubsub.operations;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.MessageReader;
+import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.delivery.KeyReader;
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.OperatorMapper;
+import io.github.flowablepubsub.inbox.Reason;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces the content of a parked message. The relay recomputes its keys before the next delivery attempt. */
+record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator) {
+    /** Pub/Sub's own limit. */
+    private static final int MAX_BYTES = 10_000_000;
+
+    private static final int MAX_RECEIVERS = 10;
+    private static final int MAX_FIELD = 1000;
+
+    private sealed interface Checked {}
+
+    private record Refused(String problem) implements Checked {}
+
+    private record Accepted(RegisteredChannel channel, List<EventInstance> events, NewMessage message)
+            implements Checked {}
+
+    EditPreview preview(InboxMessage row, InboxContent content) {
+        Checked checked = check(row, content);
+        if (checked instanceof Accepted edit) {
+            return new EditPreview(
+                    null,
+                    edit.message().correlationKey(),
+                    edit.events().stream()
+                            .map(event -> preview(edit.channel(), event))
+                            .toList());
+        }
+        return new EditPreview(((Refused) checked).problem(), null, List.of());
+    }
+
+    private EditPreview.Event preview(RegisteredChannel channel, EventInstance event) {
+        Map<String, String> fields = new TreeMap<>();
+        for (EventPayloadInstance field : event.getPayloadInstances()) {
+            if (field.getValue() != null) {
+                fields.put(field.getDefinitionName(), Keys.text(field.getValue().toString(), MAX_FIELD));
+            }
+        }
+        return new EditPreview.Event(event.getEventKey(), fields, correlator.matching(channel, event, MAX_RECEIVERS));
+    }
+
+    /** Returns why the edit is refused; null if it was written. */
+    @Nullable
+    String apply(InboxSession session, InboxMessage row, InboxContent content) {
+        Checked checked = check(row, content);
+        if (!(checked instanceof Accepted edit)) {
+            return ((Refused) checked).problem();
+        }
+        ActionMapper actions = session.actions();
+        actions.keepOriginal(
+                row.id(),
+                Objects.requireNonNull(session.operators().content(row.id())).body());
+
+        // The original's key stays taken, so that it remains a duplicate. The key of an earlier edit is released.
+        ActionMapper.DedupKeys held = actions.dedupKeys(row.id());
+        String wanted = edit.message().dedupKey();
+        String current = held.current();
+        if (current != null && !current.equals(wanted) && !current.equals(held.original())) {
+            session.inbox()
+                    .releaseKeys(
+                            row.channel(), List.of(new OperatorMapper.Finished(row.id(), row.messageId(), current)));
+        }
+        boolean holdsWanted = Objects.equals(wanted, current) || Objects.equals(wanted, held.original());
+        actions.edit(row.id(), edit.message(), holdsWanted ? wanted : null);
+        return null;
+    }
+
+    private Checked check(InboxMessage row, InboxContent content) {
+        RegisteredChannel channel = channels.find(row.channel()).orElse(null);
+        if (row.state() != MessageState.PARKED) {
+            return new Refused("It is " + row.state() + "; only a parked message can be edited");
+        } else if (row.cleared()) {
+            return new Refused("Its body was cleared after policy.retention.payload; publish it again");
+        } else if (channel == null) {
+            return new Refused(
+                    "This node knows no channel " + row.channel() + ": deploy it, or use a node that has it");
+        } else if (content.body().length + content.attributes().length() > MAX_BYTES) {
+            return new Refused("The edited message is larger than Pub/Sub's limit of 10 MB");
+        }
+        reader.refresh();
+        Incoming message = content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
+        KeyReader.Result read =
+                new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
+        if (read.reading() instanceof Reading.Events events) {
+            return new Accepted(channel, events.events(), read.row(channel.id(), message, content, null, null));
+        } else if (read.reading() instanceof Reading.Unreadable unreadable) {
+            return new Refused("The edited message can't be read. "
+                    + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
+                            .summary());
+        } else if (read.reading() instanceof Reading.UnknownEvent unknown) {
+            return new Refused("No event definition has the key " + Keys.printable(unknown.eventKey()));
+        }
+        return new Refused("The channel's filter would drop the edited message");
+    }
+}

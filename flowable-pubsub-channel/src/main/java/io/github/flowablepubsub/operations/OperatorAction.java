@@ -1,0 +1,53 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.Keys;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who does what, and why.
+ *
+ * @param why null if the operator gave no reason
+ */
+record OperatorAction(Kind kind, String actor, @Nullable String why) {
+    private static final int MAX_ACTOR = 255;
+    private static final int MAX_TEXT = 1000;
+
+    enum Kind {
+        RETRY,
+        DISCARD,
+        PARK,
+        DELIVER,
+        EDIT,
+        PAUSE,
+        RESUME,
+        RETRY_SEND
+    }
+
+    OperatorAction {
+        actor = Keys.text(required("actor", actor), MAX_ACTOR);
+        boolean needsReason =
+                Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.PAUSE).contains(kind);
+        if (needsReason || (why != null && !why.isBlank())) {
+            why = required("reason", why);
+        } else {
+            why = null;
+        }
+    }
+
+    /** Writes the audit entry, in the transaction of the change. */
+    void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
+        session.actions().audit(subject, kind.name(), actor, why, Keys.text(detail, MAX_TEXT));
+    }
+
+    static String required(String what, @Nullable String value) {
+        if (value == null || value.isBlank()) {
+            throw new IllegalArgumentException(
+                    "The " + what + " is missing: the audit trail records who did what and why. Give a text of 1 to "
+                            + MAX_TEXT + " characters");
+        }
+        return Keys.text(value.strip(), MAX_TEXT);
+    }
+}

@@ -1,0 +1,187 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.InstanceMapper;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Triggered;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.util.CommandContextUtil;
+
+/** One search, within a transaction. It follows the links between keys, messages and instances, and collects what it meets. */
+final class OrderSearch {
+    static final int MAX_ENTRIES = 200;
+    private static final int MAX_INSTANCES = 20;
+    private static final int MAX_KEYS = 20;
+    private static final int MAX_CHANNELS = 200;
+
+    private final InboxSession session;
+    private final InstanceMapper mapper;
+    private final ChannelRegistry channels;
+    private final CorrelationLookup correlations;
+    private final ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
+
+    private final Set<String> keys = new LinkedHashSet<>();
+    private final Map<Long, InboxMessage> messages = new TreeMap<>();
+    private final Map<Long, Triggered> triggered = new HashMap<>();
+    private final Map<String, Timeline.Instance> instances = new LinkedHashMap<>();
+    private final Map<Long, AuditEntry> actions = new TreeMap<>();
+
+    OrderSearch(InboxSession session, ChannelRegistry channels) {
+        this.session = session;
+        this.mapper = session.instances();
+        this.channels = channels;
+        this.correlations = new CorrelationLookup(mapper, channels);
+    }
+
+    Timeline byText(String text) {
+        addInstances(false, List.of(text));
+        addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, List.of(text), MAX_ENTRIES));
+        Set<ChannelId> stored = session.operators().channels(MAX_CHANNELS);
+        if (!stored.isEmpty()) {
+            addMessages(mapper.messagesWithId(stored, text));
+        }
+        addActions(ActionMapper.AuditColumn.MESSAGE_ID_, List.of(text));
+        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, List.of(text));
+        addKey(text);
+
+        String prefix = forEngineTables(text);
+        List<String> suggestions =
+                new ArrayList<>(mapper.keysFrom(prefix, prefix.replaceAll("([!%_])", "!$1") + "%", MAX_KEYS));
+        suggestions.remove(text);
+        if (messages.isEmpty() && instances.isEmpty() && actions.isEmpty() && suggestions.size() == 1) {
+            addKey(suggestions.remove(0));
+        }
+        return timeline(suggestions);
+    }
+
+    Timeline byRow(long row) {
+        addMessages(Stream.ofNullable(session.operators().message(row)).toList());
+        addActions(ActionMapper.AuditColumn.INBOX_ID_, List.of(row));
+        return timeline(List.of());
+    }
+
+    private Timeline timeline(List<String> suggestions) {
+        addRelated();
+        TimelineBuilder timeline = new TimelineBuilder(session, channels, instances);
+        messages.values()
+                .forEach(message -> timeline.add(message, triggered.getOrDefault(message.id(), Triggered.NONE)));
+        actions.values().forEach(timeline::add);
+        return timeline.build(
+                suggestions,
+                messages.size() < MAX_ENTRIES && actions.size() < MAX_ENTRIES && instances.size() < MAX_INSTANCES);
+    }
+
+    /** Goes one step from the direct hits. Going further would pull in every order that shares a key with any of them. */
+    private void addRelated() {
+        Set<String> related = new LinkedHashSet<>();
+        messages.values().stream()
+                .map(InboxMessage::correlationKey)
+                .filter(Objects::nonNull)
+                .forEach(related::add);
+        if (!instances.isEmpty()) {
+            instances.values().stream()
+                    .map(Timeline.Instance::businessKey)
+                    .filter(Objects::nonNull)
+                    .forEach(related::add);
+            related.addAll(correlations.keysOf(instances.keySet()));
+        }
+        related.stream().limit(MAX_KEYS).forEach(this::addKey);
+        if (!instances.isEmpty()) {
+            addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, instances.keySet(), MAX_ENTRIES));
+        }
+        addActions(ActionMapper.AuditColumn.INBOX_ID_, messages.keySet());
+        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, instances.keySet());
+    }
+
+    private void addKey(String key) {
+        if (!keys.add(key)) {
+            return;
+        }
+        List<String> stored = List.of(Keys.column(key));
+        addInstances(false, correlations.subscribers(key, MAX_INSTANCES));
+        addInstances(true, List.of(key));
+        addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.CORRELATION_KEY_, stored, MAX_ENTRIES));
+        addActions(ActionMapper.AuditColumn.CORRELATION_KEY_, stored);
+        if (instances.values().stream().allMatch(instance -> instance.ended() != null)) {
+            addInstances(false, correlations.withVariable(forEngineTables(key), MAX_INSTANCES));
+        }
+    }
+
+    private void addMessages(List<InboxMessage> found) {
+        List<Long> added = new ArrayList<>();
+        for (InboxMessage message : found) {
+            if (messages.size() < MAX_ENTRIES && messages.putIfAbsent(message.id(), message) == null) {
+                added.add(message.id());
+            }
+        }
+        if (added.isEmpty()) {
+            return;
+        }
+        mapper.triggered(added).forEach(row -> triggered.put(row.id(), Triggered.parse(row.json())));
+        addInstances(
+                false,
+                triggered.values().stream()
+                        .flatMap(each -> each.receivers().stream())
+                        .map(Triggered.Receiver::instance)
+                        .distinct()
+                        .filter(id -> !instances.containsKey(id))
+                        .toList());
+    }
+
+    private void addInstances(boolean byBusinessKey, List<String> values) {
+        if (values.isEmpty()) {
+            return;
+        }
+        List<String> comparable = values.stream().map(this::forEngineTables).toList();
+        for (InstanceMapper.InstanceTable table : instanceTables()) {
+            for (InstanceMapper.InstanceRow row : mapper.instances(table, byBusinessKey, comparable, MAX_INSTANCES)) {
+                if (instances.size() < MAX_INSTANCES) {
+                    instances.putIfAbsent(
+                            row.id(),
+                            new Timeline.Instance(
+                                    row.id(), row.definition(), row.businessKey(), row.started(), row.ended()));
+                }
+            }
+        }
+    }
+
+    private List<InstanceMapper.InstanceTable> instanceTables() {
+        List<InstanceMapper.InstanceTable> tables =
+                new ArrayList<>(List.of(InstanceMapper.InstanceTable.ACT_RU_EXECUTION));
+        if (WaitQuery.hasCases()) {
+            tables.add(InstanceMapper.InstanceTable.ACT_CMMN_RU_CASE_INST);
+            tables.add(InstanceMapper.InstanceTable.ACT_CMMN_HI_CASE_INST);
+        }
+        if (engine.isDbHistoryUsed()) {
+            tables.add(InstanceMapper.InstanceTable.ACT_HI_PROCINST);
+        }
+        return tables;
+    }
+
+    private void addActions(ActionMapper.AuditColumn column, Collection<?> values) {
+        if (!values.isEmpty()) {
+            session.actions().auditBy(column, values, MAX_ENTRIES).forEach(entry -> actions.put(entry.id(), entry));
+        }
+    }
+
+    /** MySQL refuses to compare Flowable's three-byte columns with four-byte characters. */
+    private String forEngineTables(String text) {
+        return engine.getDatabaseType().equals("mysql") ? JobText.plane(text) : text;
+    }
+}

@@ -1,0 +1,117 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.InstanceMapper;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.flowable.bpmn.model.ExtensionElement;
+import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the jobs of send tasks that publish to Pub/Sub, within a transaction. */
+final class SendQuery {
+    private final InstanceMapper mapper;
+    private final Set<String> outbound = new TreeSet<>();
+
+    /** What a send task publishes, and to which Pub/Sub channels. */
+    record Task(String event, List<String> channels, boolean awaitsReply) {
+        String channel() {
+            return String.join(",", channels);
+        }
+    }
+
+    SendQuery(InboxSession session) {
+        this.mapper = session.instances();
+        CommandContextUtil.getEventRepositoryService()
+                .createChannelDefinitionQuery()
+                .latestVersion()
+                .onlyOutbound()
+                .implementation(PubSubInboundChannelModel.TYPE)
+                .list()
+                .forEach(channel -> outbound.add(channel.getKey()));
+    }
+
+    /** A null argument does not restrict the result. With a limit of 0 it only counts. */
+    Sends find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
+        if (outbound.isEmpty()) {
+            return new Sends(List.of(), List.of());
+        }
+        Map<String, InstanceMapper.JobGroup> groups = new HashMap<>();
+        Map<String, Map<Sends.State, Long>> counts = new TreeMap<>();
+        outbound.forEach(channel -> counts.put(channel, new EnumMap<>(Sends.State.class)));
+        for (InstanceMapper.JobGroup group : mapper.jobGroups(instances, job)) {
+            for (String channel : task(group.definition(), group.activity())
+                    .map(Task::channels)
+                    .orElse(List.of())) {
+                groups.put(group.id(), group);
+                counts.computeIfAbsent(channel, key -> new EnumMap<>(Sends.State.class))
+                        .merge(Sends.State.valueOf(group.state()), group.jobs(), Long::sum);
+            }
+        }
+        List<Sends.Channel> channels = new ArrayList<>();
+        counts.forEach((channel, count) -> channels.add(new Sends.Channel(
+                channel,
+                count.getOrDefault(Sends.State.PENDING, 0L),
+                count.getOrDefault(Sends.State.FAILING, 0L),
+                count.getOrDefault(Sends.State.DEAD_LETTERED, 0L))));
+        if (groups.isEmpty() || limit == 0) {
+            return new Sends(channels, List.of());
+        }
+        return new Sends(
+                channels,
+                mapper.jobs(groups.keySet(), instances, job, limit).stream()
+                        .map(row -> send(row, Objects.requireNonNull(groups.get(row.group()))))
+                        .toList());
+    }
+
+    private Sends.Send send(InstanceMapper.JobRow row, InstanceMapper.JobGroup group) {
+        Task task = task(group.definition(), group.activity()).orElseThrow();
+        Sends.State state = Sends.State.valueOf(group.state());
+        return new Sends.Send(
+                row.id(),
+                state,
+                task.channel(),
+                row.tenantId(),
+                task.event(),
+                row.instance(),
+                row.execution(),
+                row.businessKey(),
+                group.activity(),
+                row.since(),
+                state == Sends.State.FAILING ? row.due() : null,
+                row.error());
+    }
+
+    /** Empty unless the activity is a send task that may publish to Pub/Sub. Expressions are not evaluated: they can call beans. */
+    Optional<Task> task(String definition, String activity) {
+        if (!(ProcessDefinitionUtil.getProcess(definition).getFlowElement(activity, true)
+                instanceof SendEventServiceTask task)) {
+            return Optional.empty();
+        }
+        String keys = task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()
+                .findFirst()
+                .map(ExtensionElement::getElementText)
+                .orElse("");
+        if (keys.contains("{")) {
+            return Optional.of(new Task(task.getEventType(), List.of(keys), task.isTriggerable()));
+        }
+        List<String> channels =
+                Stream.of(keys.split(",", -1)).filter(outbound::contains).toList();
+        return channels.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Task(task.getEventType(), channels, task.isTriggerable()));
+    }
+}

@@ -1,0 +1,57 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.AfterCommit;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.InboxTransactions;
+import io.github.flowablepubsub.inbox.Keys;
+import org.flowable.common.engine.api.FlowableObjectNotFoundException;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes the job of a failed send executable. The event keeps its id. */
+record SendRetry(InboxTransactions transactions) {
+    private static final Logger log = LoggerFactory.getLogger(SendRetry.class);
+
+    boolean retry(String job, OperatorAction action) {
+        try {
+            return transactions.call(session -> retry(session, job, action));
+        } catch (FlowableOptimisticLockingException | FlowableObjectNotFoundException e) {
+            log.debug("The job executor or another operator moved job {} first", job, e);
+            return false;
+        }
+    }
+
+    private static boolean retry(InboxSession session, String job, OperatorAction action) {
+        Sends.Send send = new SendQuery(session)
+                .find(null, JobText.plane(job), 1).unsent().stream().findFirst().orElse(null);
+        if (send == null) {
+            return false;
+        }
+        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
+        var jobs = engine.getManagementService();
+        if (send.state() == Sends.State.DEAD_LETTERED) {
+            jobs.moveDeadLetterJobToExecutableJob(job, Math.max(1, engine.getAsyncExecutorNumberOfRetries()));
+        } else if (jobs.createTimerJobQuery().jobId(job).count() > 0) {
+            jobs.moveTimerToExecutableJob(job);
+        } else {
+            return false;
+        }
+        ChannelId channel = new ChannelId(Keys.column(send.channel()), send.tenant());
+        action.audit(
+                session,
+                ActionMapper.Subject.of(channel, send.instance()),
+                "event " + send.event() + " was " + send.state());
+        AfterCommit.run(() -> log.info(
+                "Send retried by {} (channel {}, instance {}, job {})",
+                Keys.printable(action.actor()),
+                channel,
+                send.instance(),
+                job));
+        return true;
+    }
+}
