@@ -1,4 +1,4 @@
-# Alarms for the Pub/Sub channel, for Prometheus. Every node reports the whole table, so its gauges are taken by their maximum
+# Alerts for the Pub/Sub channel, for Prometheus. Every node reports the whole table, so its gauges are taken by their maximum
 # over the nodes, never by their sum; counters are each node's own and are added. "namespace" and "job" tell apps apart:
 # drop what your labels do not have. Limits and durations are a start, set them to what your processes promise.
 groups:
@@ -79,7 +79,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The database has not told for {{ $value | humanizeDuration }} how the inbox table stands, so that the other alarms see old numbers. See the database, its connections and locks"
+          summary: "The database has been unavailable for {{ $value | humanizeDuration }}, so the other alerts see old numbers. See the database, its connections and locks"
 
       - alert: FlowablePubSubConflicts
         expr: sum by (namespace, job, channel) (increase(flowable_pubsub_messages_conflicts_total[1h])) > 0
@@ -94,7 +94,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Deliveries of channel {{ $labels.channel }} keep failing for technical reasons, and are tried again without limit. Look at the database, its locks and connections, and at what the processes call"
+          summary: "Deliveries of channel {{ $labels.channel }} keep failing for technical reasons, and are retried without limit. Look at the database, its locks and connections, and at what the processes call"
 
       - alert: FlowablePubSubDoubleSubscription
         expr: sum by (namespace, job) (increase(flowable_pubsub_subscriptions_double_total[1h])) > 0
@@ -102,3 +102,43 @@ groups:
           severity: warning
         annotations:
           summary: "Two subscriptions have the same event and correlation: their next message will be ambiguous. The WARN line names both instances; remove the double token or the second instance before it comes"
+
+      - alert: FlowablePubSubInstanceOverdue
+        expr: max by (namespace, job, channel) (flowable_pubsub_instances_overdue) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} instances have waited for a message of channel {{ $labels.channel }} for longer than policy.expectWithin. The console lists these stuck orders; check the publisher"
+
+      - alert: FlowablePubSubSendDeadLettered
+        expr: max by (namespace, job, channel) (flowable_pubsub_sends{state="DEAD_LETTERED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} sends to channel {{ $labels.channel }} are dead-lettered. Fix the error that the console shows, then retry them"
+
+      - alert: FlowablePubSubSendFailing
+        expr: max by (namespace, job, channel) (flowable_pubsub_sends{state="FAILING"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Sends to channel {{ $labels.channel }} keep failing. The console shows the error"
+
+      - alert: FlowablePubSubSendBacklog
+        expr: max by (namespace, job, channel) (flowable_pubsub_sends{state="PENDING"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Sends to channel {{ $labels.channel }} have been pending for 30 minutes. Check the async executor, and look for suspended instances"
+
+      - alert: FlowablePubSubChannelPaused
+        expr: max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Channel {{ $labels.channel }} has been paused for an hour. The console shows who paused it, and why"

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
@@ -12,24 +13,21 @@ import org.springframework.util.MimeType;
 /** The page that shows the inbox in a browser. It is a few files, and talks to {@link InboxEndpoint} as any client does. */
 final class InboxConsole {
 
-    private static final Map<String, String> FILES = Map.of(
-            "console", "text/html",
-            "console.css", "text/css",
-            "console.js", "text/javascript",
-            "page.js", "text/javascript");
+    private static final Map<String, String> FILES = Map.of("console", "text/html", "console.css", "text/css");
+    private static final Pattern SCRIPT = Pattern.compile("[a-z]+\\.js");
 
     private InboxConsole() {}
 
     /** Reads a file of the page; null when it has none with this name. */
     static @Nullable WebEndpointResponse<Object> file(String name) {
-        String type = FILES.get(name);
+        String type = SCRIPT.matcher(name).matches() ? "text/javascript" : FILES.get(name);
         if (type == null) {
             return null;
         }
         String resource = "console/" + (name.equals("console") ? "console.html" : name);
         try (InputStream file = InboxConsole.class.getResourceAsStream(resource)) {
             if (file == null) {
-                throw new IllegalStateException("The starter's jar has no " + resource);
+                return null;
             }
             String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             return new WebEndpointResponse<>(text, MimeType.valueOf(type + ";charset=UTF-8"));

@@ -1,17 +1,14 @@
 package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
-import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.InboxPage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
-import java.security.Principal;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +22,8 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
 
 /**
- * {@code PubSubInboxService} over HTTP, as far as the app exposes it. Whoever is logged in is the actor of what is done;
+ * {@code PubSubInboxService} over HTTP, as far as the app exposes it. This class only routes to the resources: Actuator needs one bean per
+ * endpoint, and one method parameter per request parameter. Whoever is logged in is the actor of what is done;
  * without a login the request has to name one. Spring's own annotation for parameters that may be left out, as Spring Boot 3
  * knows no other.
  */
@@ -36,13 +34,16 @@ public class InboxEndpoint {
     static final String ID = "pubsubinbox";
 
     private static final int DEFAULT_LIMIT = 100;
-    private static final int DEFAULT_MAX = 1000;
 
     private final PubSubInboxService service;
-    private final PubSubEngineConfigurator plugin;
+    private final InboxAccess access;
     private final InboxParameters parameters;
     private final InboxViews views;
-    private final DiscardCursors discardCursors = new DiscardCursors();
+    private final MessageResource messages;
+    private final BulkResource bulk;
+    private final ChannelResource channels;
+    private final OrderResource orders;
+    private final SessionResource session;
 
     /**
      * @param service of this app
@@ -50,10 +51,20 @@ public class InboxEndpoint {
      * @param showPayload whether bodies, and errors that may quote them, are shown
      */
     public InboxEndpoint(PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload) {
+        this(service, plugin, showPayload, InboxAccess.WITHOUT_ROLES);
+    }
+
+    InboxEndpoint(
+            PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload, InboxAccess access) {
         this.service = service;
-        this.plugin = plugin;
+        this.access = access;
         this.parameters = new InboxParameters(showPayload);
         this.views = new InboxViews(showPayload);
+        this.messages = new MessageResource(service, views);
+        this.bulk = new BulkResource(service, new DiscardCursors());
+        this.channels = new ChannelResource(service, plugin);
+        this.orders = new OrderResource(service);
+        this.session = new SessionResource(access, showPayload);
     }
 
     /**
@@ -107,7 +118,7 @@ public class InboxEndpoint {
                 limit,
                 "newest",
                 newest);
-        return views.page(page, asked);
+        return Responses.fields(views.page(page, asked));
     }
 
     /**
@@ -119,32 +130,105 @@ public class InboxEndpoint {
     @ReadOperation
     public WebEndpointResponse<Object> look(SecurityContext login, @Selector String what) {
         WebEndpointResponse<Object> file = InboxConsole.file(what);
-        return file != null
-                ? file
-                : switch (what) {
-                    case "groups" -> new WebEndpointResponse<>(views.groups(service.groups()));
-                    case "day" -> new WebEndpointResponse<>(InboxViews.day(service.lastDay()));
-                    case "channels" -> new WebEndpointResponse<>(InboxViews.channels(plugin.runtime(), user(login)));
-                    default -> look(InboxParameters.id(what));
-                };
+        if (file != null) {
+            return file;
+        }
+        return switch (what) {
+            case "groups" -> Responses.ok(InboxViews.groups(service.groups()));
+            case "day" -> Responses.ok(new InboxViews.Day(service.lastDay()));
+            case "channels" -> Responses.ok(channels.list(SessionResource.user(login)));
+            case "session" -> Responses.ok(session.of(login));
+            default -> messages.details(InboxParameters.id(what));
+        };
     }
 
-    private WebEndpointResponse<Object> look(long id) {
-        InboxMessage message = service.get(id).orElse(null);
-        if (message == null) {
-            return InboxViews.missing(id);
+    /**
+     * Orders, instances, sends and the audit trail.
+     *
+     * @param q the search text, or the id of the row or instance
+     * @param before {@code next} of the audit trail's previous page
+     */
+    @ReadOperation
+    public WebEndpointResponse<Object> read(
+            @Selector String resource,
+            @Selector String view,
+            @Nullable String q,
+            @Nullable Long before,
+            @Nullable Integer limit) {
+        int most = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
+        String route = resource + "/" + view;
+        return Responses.ok(
+                switch (route) {
+                    case "orders/search" -> service.search(given(q));
+                    case "messages/timeline" -> service.timeline(InboxParameters.id(given(q)));
+                    case "instances/waiting" -> service.waiting(most);
+                    case "instances/overdue" -> service.overdue(most);
+                    case "instances/diagram" -> orders.diagram(given(q));
+                    case "sends/unsent" -> service.sends(most);
+                    case "audit/entries" -> orders.audit(before, most);
+                    default ->
+                        throw InboxParameters.unknown(
+                                route,
+                                List.of(
+                                        "orders/search",
+                                        "messages/timeline",
+                                        "instances/waiting",
+                                        "instances/overdue",
+                                        "instances/diagram",
+                                        "sends/unsent",
+                                        "audit/entries"));
+                });
+    }
+
+    /**
+     * Edits a message, pauses or resumes a channel, or retries a send.
+     *
+     * @param key the id of the row, the key of the channel, or the id of the job
+     * @param attributes a JSON object, as a string
+     * @param nextAttempt of the message as it was seen; every retry and edit changes it
+     */
+    @WriteOperation
+    public WebEndpointResponse<Object> act(
+            SecurityContext login,
+            @Selector String resource,
+            @Selector String key,
+            @Selector String action,
+            @Nullable String why,
+            @Nullable String actor,
+            @Nullable String channelTenant,
+            @Nullable String scope,
+            @Nullable String payload,
+            @Nullable Boolean payloadIsBase64,
+            @Nullable String attributes,
+            @Nullable String nextAttempt) {
+        if (!resource.equals("sends") && !access.hasWriteRole(login)) {
+            return InboxAccess.needs("write-roles");
         }
-        Map<String, Object> view = new LinkedHashMap<>(views.message(message));
-        view.put("explanation", service.explain(id));
-        if (message.state() == MessageState.PARKED) {
-            view.put(
-                    "candidates",
-                    service.candidates(id).stream().map(InboxViews::candidate).toList());
-        }
-        if (views.showPayload()) {
-            service.content(id).ifPresent(content -> view.putAll(InboxViews.content(content)));
-        }
-        return new WebEndpointResponse<>(view);
+        String who = actor(login, actor);
+        var edit = new MessageResource.Edit(payload, Boolean.TRUE.equals(payloadIsBase64), attributes);
+        String route = resource + "/*/" + action;
+        return switch (route) {
+            case "messages/*/preview" -> messages.preview(InboxParameters.id(key), edit);
+            case "messages/*/edit" -> {
+                long id = InboxParameters.id(key);
+                yield service.get(id)
+                        .map(row -> messages.edit(
+                                InboxParameters.seen(row, null, null, nextAttempt), edit, who, given(why)))
+                        .orElse(InboxViews.missing(id));
+            }
+            case "channels/*/pause" -> channels.pause(new ChannelId(key, given(channelTenant)), scope, who, given(why));
+            case "channels/*/resume" -> channels.resume(new ChannelId(key, given(channelTenant)), who, why);
+            case "sends/*/retry" -> orders.retrySend(key, who, why);
+            default ->
+                throw InboxParameters.unknown(
+                        route,
+                        List.of(
+                                "messages/*/preview",
+                                "messages/*/edit",
+                                "channels/*/pause",
+                                "channels/*/resume",
+                                "sends/*/retry"));
+        };
     }
 
     /**
@@ -178,19 +262,8 @@ public class InboxEndpoint {
             @Nullable String actor) {
         InboxFilter filter = parameters.filter(
                 state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
-        if (before != null && (action.equals("retry") || after != null)) {
-            throw new IllegalArgumentException("A retry goes on with after, a discard with before");
-        }
-
-        int most = InboxParameters.max(max, DEFAULT_MAX);
-        String who = actor(login, actor);
-        return InboxViews.bulk(
-                switch (action) {
-                    case "retry" -> service.retryAll(filter, Objects.requireNonNullElse(after, 0L), most, who);
-                    case "discard" ->
-                        discard(filter, discardCursors.before(filter, before, after), most, who, given(why));
-                    default -> throw InboxParameters.unknown(action, List.of("retry", "discard"));
-                });
+        return Responses.fields(InboxViews.bulk(bulk.apply(
+                action, filter, new BulkResource.Range(after, before, max), actor(login, actor), given(why))));
     }
 
     /**
@@ -220,10 +293,10 @@ public class InboxEndpoint {
         String who = actor(login, actor);
         Function<Seen, RepairResult> change =
                 switch (action) {
-                    case "retry" -> seen -> service.retry(seen, who);
+                    case "retry" -> seen -> service.retry(seen, who, why);
                     case "discard" -> seen -> service.discard(seen, who, given(why));
                     case "park" -> seen -> service.park(seen, who, given(why));
-                    case "deliver" -> seen -> service.deliver(seen, given(receiver), who);
+                    case "deliver" -> seen -> service.deliver(seen, given(receiver), who, why);
                     default -> throw InboxParameters.unknown(action, List.of("retry", "discard", "park", "deliver"));
                 };
         InboxMessage message = service.get(id).orElse(null);
@@ -233,19 +306,8 @@ public class InboxEndpoint {
     }
 
     private static String actor(SecurityContext login, @Nullable String actor) {
-        String user = user(login);
+        String user = SessionResource.user(login);
         return user == null ? given(actor) : user;
-    }
-
-    private InboxBulk discard(InboxFilter filter, long before, int max, String actor, String why) {
-        InboxBulk bulk = service.discardAll(filter, before, max, actor, why);
-        discardCursors.returned(filter, bulk.next());
-        return bulk;
-    }
-
-    private static @Nullable String user(SecurityContext login) {
-        Principal principal = login.getPrincipal();
-        return principal == null ? null : principal.getName();
     }
 
     /** The service refuses what is blank, in words. */

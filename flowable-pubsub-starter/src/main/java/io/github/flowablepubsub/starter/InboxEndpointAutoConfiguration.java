@@ -2,13 +2,18 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import java.util.List;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Actuator endpoint {@code pubsubinbox}, where the actuator is there. Not exposed unless the app says so. */
 @AutoConfiguration(after = PubSubAutoConfiguration.class)
@@ -21,11 +26,21 @@ public class InboxEndpointAutoConfiguration {
     @ConditionalOnMissingBean
     InboxEndpoint pubSubInboxEndpoint(
             PubSubInboxService service, PubSubEngineConfigurator plugin, PubSubProperties properties) {
-        return new InboxEndpoint(service, plugin, properties.admin().showPayload());
+        return new InboxEndpoint(service, plugin, properties.admin().showPayload(), InboxAccess.of(properties.admin()));
     }
 
     @Bean
-    OperationInvokerAdvisor pubSubInboxRequests(PubSubProperties properties) {
-        return new InboxRequests(properties.admin().requireLogin());
+    OperationInvokerAdvisor pubSubInboxRequests(PubSubProperties properties, Environment environment) {
+        InboxAccess access = InboxAccess.of(properties.admin());
+        List<String> exposed = Binder.get(environment)
+                .bind("management.endpoints.web.exposure.include", Bindable.listOf(String.class))
+                .orElseGet(List::of);
+        if (access.equals(InboxAccess.WITHOUT_ROLES)
+                && exposed.stream().anyMatch(id -> id.equals("*") || id.equalsIgnoreCase(InboxEndpoint.ID))) {
+            LoggerFactory.getLogger(InboxEndpoint.class)
+                    .warn(
+                            "Every user who reaches /actuator/pubsubinbox can retry and discard messages, while edit and pause are refused. Set flowable.pubsub.admin.read-roles and flowable.pubsub.admin.write-roles");
+        }
+        return new InboxRequests(properties.admin().requireLogin(), access);
     }
 }

@@ -106,7 +106,7 @@ record InboxParameters(boolean showPayload) {
         return new IllegalArgumentException("There is no " + value + ", allowed: " + String.join(", ", allowed));
     }
 
-    private static <E extends Enum<E>> E constant(String what, Class<E> type, String name) {
+    static <E extends Enum<E>> E constant(String what, Class<E> type, String name) {
         String wanted = name.strip().toUpperCase(Locale.ROOT);
         return Arrays.stream(type.getEnumConstants())
                 .filter(constant -> constant.name().equals(wanted))

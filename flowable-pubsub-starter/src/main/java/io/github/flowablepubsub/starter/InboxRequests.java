@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter;
 import java.security.Principal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
@@ -15,16 +16,14 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Answers requests to {@link InboxEndpoint} that can't be done with 400 and why. That is also one with a parameter that the
- * operation does not have: Spring would leave it out, and with it the filter that was meant. Whoever is not logged in gets 403.
+ * operation does not have: Spring would leave it out, and with it the filter that was meant. Whoever is not logged in, or lacks a role, gets 403.
  *
  * @param requireLogin whether a login is needed
  */
-record InboxRequests(boolean requireLogin) implements OperationInvokerAdvisor {
+record InboxRequests(boolean requireLogin, InboxAccess access) implements OperationInvokerAdvisor {
 
     /** Spring Security adds it to the address after a login by form. */
     private static final String AFTER_LOGIN = "continue";
-
-    private static final int FORBIDDEN = 403;
 
     /** With WebFlux an anonymous user comes as a principal, too. */
     private static boolean isNobody(@Nullable Principal principal) {
@@ -45,12 +44,19 @@ record InboxRequests(boolean requireLogin) implements OperationInvokerAdvisor {
                 .map(OperationParameter::getName)
                 .toList();
         return context -> {
-            SecurityContext login = context.resolveArgument(SecurityContext.class);
-            if (requireLogin && (login == null || isNobody(login.getPrincipal()))) {
+            SecurityContext login =
+                    Objects.requireNonNullElse(context.resolveArgument(SecurityContext.class), SecurityContext.NONE);
+            if (requireLogin && isNobody(login.getPrincipal())) {
                 String why =
                         "Nobody is logged in. Protect the actuator with Spring Security, or let everybody who reaches this"
                                 + " address change messages: flowable.pubsub.admin.require-login=false";
-                return new WebEndpointResponse<>(Map.of("why", why), FORBIDDEN);
+                return Responses.problem(Responses.FORBIDDEN, why);
+            }
+            if (!access.mayRead(login)) {
+                return InboxAccess.needs("read-roles");
+            }
+            if (type != OperationType.READ && !access.mayWrite(login)) {
+                return InboxAccess.needs("write-roles");
             }
             try {
                 for (String name : context.getArguments().keySet()) {

@@ -2,11 +2,15 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.engine.PubSubRuntime;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.operations.InstanceStatus;
+import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health as both generations of Spring Boot's API report it; from local state, never blocks: the table's part is what
- * its last look brought.
+ * Health as both generations of Spring Boot's API report it; from local state. It waits briefly for fresh table figures.
  */
 final class PubSubHealth {
 
@@ -24,6 +27,11 @@ final class PubSubHealth {
     private static final List<String> WORST = List.of("DOWN", "OUT_OF_SERVICE");
 
     private static final String UP = "UP";
+
+    /** Below the default timeout of a Kubernetes probe. */
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private final PubSubRuntime runtime;
     private final HealthProperties settings;
@@ -46,10 +54,16 @@ final class PubSubHealth {
     record Report(String status, Map<String, Object> details) {}
 
     Report report() {
-        Snapshot table = runtime.table().look();
+        Snapshot table = runtime.table().look(PATIENCE);
         Map<String, Object> details = details();
         Map<String, String> warnings = warnings(table);
         details.put("table", table(table));
+        InstanceStatus instances = runtime.instanceStatus();
+        details.put("overdueInstances", instances.overdue());
+        details.put(
+                "outboundChannels",
+                instances.outbound().stream().map(Responses::fields).toList());
+        orderWarnings(instances).forEach(warning -> warnings.put(warning, UP));
         if (consoleUrl != null) {
             details.put("console", consoleUrl);
         }
@@ -102,8 +116,8 @@ final class PubSubHealth {
         Duration away = runtime.table().away();
         if (away.compareTo(TableState.PERIOD) > 0) {
             warnings.put(
-                    "the database has not told for " + seconds(away)
-                            + " how the inbox table stands: the numbers here are old, see the database and the log",
+                    "the database has been unavailable for " + seconds(away)
+                            + ": the table figures are stale; check the database and the log",
                     UP);
         }
         runtime.unusableChannels()
@@ -135,17 +149,42 @@ final class PubSubHealth {
         return warnings;
     }
 
+    /** No restart fixes these, so they leave the status as it is. */
+    private List<String> orderWarnings(InstanceStatus instances) {
+        List<String> warnings = new ArrayList<>();
+        instances.overdue().forEach((channel, overdue) -> {
+            if (overdue > 0) {
+                warnings.add("overdue instances of channel " + channel + ": " + overdue
+                        + " waiting for longer than policy.expectWithin; the console lists them");
+            }
+        });
+        for (Sends.Channel sends : instances.outbound()) {
+            if (sends.failing() + sends.deadLettered() > 0) {
+                warnings.add("outbound channel " + sends.channel() + " has " + sends.failing() + " failing and "
+                        + sends.deadLettered() + " dead-lettered sends; the console has the errors and a retry");
+            }
+        }
+        for (ChannelPause pause : runtime.pausedChannels()) {
+            warnings.add("channel " + pause.channelId() + " is paused (" + pause.scope() + ") since " + pause.since());
+        }
+        return warnings;
+    }
+
     private static String state(ConsumerStatus consumer) {
         return consumer.state().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, Object> table(Snapshot table) {
+    static Map<String, Object> table(Snapshot table) {
         Map<String, Object> detail = new LinkedHashMap<>();
         if (table.at() == null) {
             detail.put("at", "not looked at yet");
             return detail;
         }
         detail.put("at", table.at().toString());
+        if (table.at().plus(MAX_AGE).isBefore(Instant.now())) {
+            detail.put("stale", true);
+            return detail;
+        }
         for (MessageState state : List.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED)) {
             detail.put(state.name().toLowerCase(Locale.ROOT), table.rows(state));
         }

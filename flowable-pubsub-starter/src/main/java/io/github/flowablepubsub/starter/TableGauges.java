@@ -78,7 +78,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
                 .register(registry);
         TableState table = runtime.table();
         Gauge.builder("flowable.pubsub.inbox.away", table, TableGauges::away)
-                .description("for how long the database has not told how the inbox table stands; 0 while it does")
+                .description("for how long the database has been unavailable; 0 while it answers")
                 .baseUnit("seconds")
                 .strongReference(true)
                 .register(registry);
@@ -98,6 +98,9 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         }
         cover(table, table.channels().stream().map(ChannelId::key).collect(Collectors.toSet()));
         table.addListener(snapshot -> cover(table, channels(snapshot)));
+        OrderGauges orders = new OrderGauges(registry, runtime);
+        orders.followChannels();
+        table.addListener(snapshot -> orders.followChannels());
     }
 
     private static Set<String> channels(Snapshot snapshot) {

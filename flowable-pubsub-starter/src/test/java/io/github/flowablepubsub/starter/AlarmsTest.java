@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -79,12 +82,18 @@ class AlarmsTest {
         asked.addAll(namesIn(DASHBOARD));
         assertThat(asked).hasSizeGreaterThan(15);
         try (TestApp testApp = new TestApp();
-                ConfigurableApplicationContext app =
-                        testApp.run(Prometheus.class, "--flowable.pubsub.policy.buffer.time-to-live=0s")) {
+                ConfigurableApplicationContext app = testApp.run(
+                        Prometheus.class,
+                        "--flowable.pubsub.policy.buffer.time-to-live=0s",
+                        "--flowable.pubsub.relay.sweep-interval=100ms",
+                        "--flowable.pubsub.policy.expect-within=1ms")) {
             PrometheusMeterRegistry registry = app.getBean(PrometheusMeterRegistry.class);
             app.getBean(RepositoryService.class)
                     .createDeployment()
                     .addString("p.bpmn20.xml", FAILING)
+                    .addString(
+                            "out.channel",
+                            "{\"key\": \"out\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"out\"}")
                     .deploy();
             RuntimeService processes = app.getBean(RuntimeService.class);
             processes.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "1"));
@@ -94,6 +103,16 @@ class AlarmsTest {
             }
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(namesIn(registry.scrape())).containsAll(asked));
+            app.getBean(PubSubInboxService.class)
+                    .pause(
+                            new ChannelId("auftragRueckmeldungen", ""),
+                            ChannelPause.Scope.DELIVERY,
+                            "erika",
+                            "maintenance");
+            await().untilAsserted(() -> assertThat(registry.scrape())
+                    .contains(
+                            "flowable_pubsub_instances_overdue{channel=\"auftragRueckmeldungen\"} 1.0",
+                            "flowable_pubsub_channel_paused{channel=\"auftragRueckmeldungen\"} 1.0"));
         }
     }
 

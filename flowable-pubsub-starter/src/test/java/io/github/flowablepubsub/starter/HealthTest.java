@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.operations.TableState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -128,5 +130,11 @@ class HealthTest {
         assertThatThrownBy(() ->
                         testApp.run("--flowable.pubsub.health." + property).close())
                 .hasStackTraceContaining(message);
+    }
+
+    @Test
+    void oldFiguresAreNotPassedOffAsCurrent() {
+        var old = new TableState.Snapshot(Map.of(), Map.of(), Instant.now().minusSeconds(570));
+        assertThat(PubSubHealth.table(old)).containsEntry("stale", true).doesNotContainKey("parked");
     }
 }

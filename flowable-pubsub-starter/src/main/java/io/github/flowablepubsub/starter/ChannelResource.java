@@ -1,0 +1,117 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.delivery.StuckDelivery;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubRuntime;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.subscriber.ConsumerStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/** Inbound channels: their state on this node, and pauses. */
+record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plugin) {
+
+    record Channels(
+            @Nullable String user,
+            boolean relay,
+            List<Record> channels,
+            List<ChannelPause> pauses,
+            List<Stuck> stuckDeliveries) {}
+
+    record Consumed(
+            String channel,
+            @Nullable String channelTenant,
+            String state,
+            @Nullable String why,
+            boolean up,
+            String subscription,
+            Instant since,
+            @Nullable Instant lastMessage,
+            long stored,
+            List<String> findings) {
+        static Consumed of(ConsumerStatus status) {
+            return new Consumed(
+                    status.channel().key(),
+                    InboxViews.text(status.channel().tenantId()),
+                    status.state().name(),
+                    status.error(),
+                    status.isUp(),
+                    status.subscription(),
+                    status.since(),
+                    status.lastMessage(),
+                    status.stored(),
+                    status.findings());
+        }
+    }
+
+    record NotConsumed(String channel, @Nullable String channelTenant, String state, @Nullable String why) {
+        static NotConsumed of(ChannelId channel, String state, @Nullable String why) {
+            return new NotConsumed(channel.key(), InboxViews.text(channel.tenantId()), state, why);
+        }
+    }
+
+    record Stuck(
+            String channel,
+            @Nullable Long row,
+            @Nullable String correlationKey,
+            @Nullable String activity,
+            long seconds,
+            String thread) {
+        static Stuck of(StuckDelivery stuck) {
+            var message = stuck.message();
+            return new Stuck(
+                    message.channel().key(),
+                    message.row(),
+                    message.correlationKey(),
+                    stuck.activity(),
+                    stuck.running().toSeconds(),
+                    stuck.thread());
+        }
+    }
+
+    Channels list(@Nullable String user) {
+        PubSubRuntime runtime = plugin.runtime();
+        List<Record> channels = new ArrayList<>();
+        Set<ChannelId> others = new LinkedHashSet<>(service.inboundChannels());
+        for (ConsumerStatus consumer : runtime.consumers()) {
+            channels.add(Consumed.of(consumer));
+            others.remove(consumer.channel());
+        }
+        runtime.restingChannels()
+                .forEach((resting, owner) -> channels.add(
+                        NotConsumed.of(resting, "RESTING", "Channel " + owner + " consumes its subscription")));
+        runtime.unusableChannels().forEach((broken, why) -> channels.add(NotConsumed.of(broken, "UNUSABLE", why)));
+        others.removeAll(runtime.restingChannels().keySet());
+        others.forEach(channel -> channels.add(NotConsumed.of(channel, "NOT_CONSUMED", null)));
+        return new Channels(
+                user,
+                runtime.isRelayRunning(),
+                channels,
+                runtime.pausedChannels(),
+                runtime.stuckDeliveries().stream().map(Stuck::of).toList());
+    }
+
+    WebEndpointResponse<Object> pause(ChannelId channel, @Nullable String scope, String actor, String why) {
+        service.pause(
+                channel,
+                InboxParameters.constant(
+                        "scope", ChannelPause.Scope.class, Objects.requireNonNullElse(scope, "DELIVERY")),
+                actor,
+                why);
+        return Responses.done();
+    }
+
+    WebEndpointResponse<Object> resume(ChannelId channel, String actor, @Nullable String why) {
+        return service.resume(channel, actor, why)
+                ? Responses.done()
+                : Responses.refused("Channel " + channel + " is not paused");
+    }
+}

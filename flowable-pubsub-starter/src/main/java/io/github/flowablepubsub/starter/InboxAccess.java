@@ -1,0 +1,39 @@
+package io.github.flowablepubsub.starter;
+
+import java.util.List;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/** Who may read and change the inbox over HTTP. */
+record InboxAccess(List<String> readRoles, List<String> writeRoles) {
+    static final InboxAccess WITHOUT_ROLES = new InboxAccess(List.of(), List.of());
+
+    static InboxAccess of(PubSubProperties.Admin admin) {
+        return new InboxAccess(admin.readRoles(), admin.writeRoles());
+    }
+
+    boolean mayRead(SecurityContext login) {
+        return readRoles.isEmpty() || hasAny(login, readRoles) || hasAny(login, writeRoles);
+    }
+
+    /** With read roles alone nobody writes: the readers would not be read-only otherwise. */
+    boolean mayWrite(SecurityContext login) {
+        return equals(WITHOUT_ROLES) || hasWriteRole(login);
+    }
+
+    /** Edit, pause and resume need an explicit role. */
+    boolean hasWriteRole(SecurityContext login) {
+        return hasAny(login, writeRoles);
+    }
+
+    private static boolean hasAny(SecurityContext login, List<String> roles) {
+        return roles.stream().anyMatch(login::isUserInRole);
+    }
+
+    static WebEndpointResponse<Object> needs(String property) {
+        return Responses.problem(
+                Responses.FORBIDDEN,
+                "This needs a role that flowable.pubsub.admin." + property
+                        + " lists. Set that property, and log in with such a role");
+    }
+}

@@ -1,0 +1,116 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.operations.Diagnosis;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/** Single messages: their details, and edits. */
+record MessageResource(PubSubInboxService service, InboxViews views) {
+
+    record Details(
+            List<String> explanation,
+            @Nullable Diagnosis diagnosis,
+            @Nullable List<Candidate> candidates,
+            boolean cleared,
+            @Nullable Content original) {}
+
+    record Candidate(
+            @Nullable String receiver,
+            @Nullable String instance,
+            @Nullable String businessKey,
+            @Nullable String activity,
+            @Nullable Instant since) {
+        static Candidate of(Subscription each) {
+            return new Candidate(each.execution(), each.instance(), each.businessKey(), each.activity(), each.since());
+        }
+    }
+
+    record Content(String attributes, String payload, boolean payloadIsBase64) {
+        static Content of(InboxContent content) {
+            String text = content.text();
+            return new Content(
+                    content.attributes(),
+                    text == null ? Base64.getEncoder().encodeToString(content.body()) : text,
+                    text == null);
+        }
+    }
+
+    /** What a request replaces. A part that it leaves out stays as it is. */
+    record Edit(@Nullable String payload, boolean payloadIsBase64, @Nullable String attributes) {
+        byte[] body(InboxContent current) {
+            if (payload == null) {
+                return current.body();
+            }
+            return payloadIsBase64
+                    ? Base64.getDecoder().decode(payload.strip())
+                    : payload.getBytes(StandardCharsets.UTF_8);
+        }
+
+        Map<String, String> attributeMap(InboxContent current) {
+            try {
+                return Map.copyOf(
+                        new InboxContent(null, null, Objects.requireNonNullElse(attributes, current.attributes()))
+                                .attributeMap());
+            } catch (RuntimeException e) {
+                throw new IllegalArgumentException(
+                        "The attributes must be a JSON object with string values, such as {\"type\": \"order\"}", e);
+            }
+        }
+    }
+
+    WebEndpointResponse<Object> details(long id) {
+        InboxMessage message = service.get(id).orElse(null);
+        if (message == null) {
+            return InboxViews.missing(id);
+        }
+        Map<String, Object> view = Responses.fields(views.message(message));
+        List<Candidate> candidates = null;
+        if (message.state() == MessageState.PARKED) {
+            candidates = service.candidates(id).stream().map(Candidate::of).toList();
+        }
+        Content original = null;
+        if (views.showPayload()) {
+            service.content(id).map(Content::of).map(Responses::fields).ifPresent(view::putAll);
+            original = service.original(id).map(Content::of).orElse(null);
+        }
+        view.putAll(Responses.fields(new Details(
+                service.explain(id), service.diagnose(id).orElse(null), candidates, message.cleared(), original)));
+        return new WebEndpointResponse<>(view);
+    }
+
+    WebEndpointResponse<Object> preview(long id, Edit edit) {
+        return withContent(id, current -> service.preview(id, edit.body(current), edit.attributeMap(current))
+                .map(Responses::ok)
+                .orElse(InboxViews.missing(id)));
+    }
+
+    WebEndpointResponse<Object> edit(Seen seen, Edit edit, String actor, String why) {
+        return withContent(
+                seen.id(),
+                current -> InboxViews.result(
+                        service.editAndRetry(seen, edit.body(current), edit.attributeMap(current), actor, why)));
+    }
+
+    private WebEndpointResponse<Object> withContent(
+            long id, Function<InboxContent, WebEndpointResponse<Object>> action) {
+        if (!views.showPayload()) {
+            return Responses.problem(
+                    Responses.FORBIDDEN,
+                    "Editing reveals the body, so it needs flowable.pubsub.admin.show-payload=true");
+        }
+        return service.content(id).map(action).orElse(InboxViews.missing(id));
+    }
+}

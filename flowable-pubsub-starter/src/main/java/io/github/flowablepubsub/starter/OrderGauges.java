@@ -1,0 +1,70 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.engine.PubSubRuntime;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.Sends;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Gauges for overdue instances, unsent events and paused channels; from local state. */
+final class OrderGauges {
+    private final PubSubRuntime runtime;
+    private final MultiGauge overdue;
+    private final MultiGauge sends;
+    private final MultiGauge paused;
+
+    OrderGauges(MeterRegistry registry, PubSubRuntime runtime) {
+        this.runtime = runtime;
+        this.overdue = MultiGauge.builder("flowable.pubsub.instances.overdue")
+                .description("waits that have lasted longer than policy.expectWithin")
+                .register(registry);
+        this.sends = MultiGauge.builder("flowable.pubsub.sends")
+                .description("events that send tasks have not published yet")
+                .register(registry);
+        this.paused = MultiGauge.builder("flowable.pubsub.channel.paused")
+                .description("1 while an operator has paused the channel")
+                .register(registry);
+    }
+
+    /** Adds and removes gauges as channels come and go. */
+    void followChannels() {
+        List<MultiGauge.Row<?>> overdueRows = new ArrayList<>();
+        List<MultiGauge.Row<?>> pausedRows = new ArrayList<>();
+        for (String channel : runtime.table().channels().stream()
+                .map(ChannelId::key)
+                .distinct()
+                .toList()) {
+            overdueRows.add(MultiGauge.Row.of(
+                    Tags.of("channel", channel),
+                    () -> runtime.instanceStatus().overdue().getOrDefault(channel, 0L)));
+            pausedRows.add(MultiGauge.Row.of(Tags.of("channel", channel), () -> isPaused(channel) ? 1 : 0));
+        }
+        overdue.register(overdueRows);
+        paused.register(pausedRows);
+
+        List<MultiGauge.Row<?>> sendRows = new ArrayList<>();
+        for (Sends.Channel outbound : runtime.instanceStatus().outbound()) {
+            for (Sends.State state : Sends.State.values()) {
+                sendRows.add(MultiGauge.Row.of(
+                        Tags.of("channel", outbound.channel(), "state", state.name()),
+                        () -> count(outbound.channel(), state)));
+            }
+        }
+        sends.register(sendRows);
+    }
+
+    private boolean isPaused(String channel) {
+        return runtime.pausedChannels().stream()
+                .anyMatch(pause -> pause.channel().equals(channel));
+    }
+
+    private long count(String channel, Sends.State state) {
+        return runtime.instanceStatus().outbound().stream()
+                .filter(each -> each.channel().equals(channel))
+                .mapToLong(each -> each.count(state))
+                .sum();
+    }
+}

@@ -1,0 +1,70 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.operations.Timeline;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Turns response records into maps, lists and text. The JSON is then the same with either Jackson generation, and whatever
+ * naming strategy or date format the application has configured. Null components are left out.
+ */
+final class Responses {
+    static final int FORBIDDEN = 403;
+    static final int CONFLICT = 409;
+
+    record Problem(String why) {}
+
+    record Outcome(String result, @Nullable String why) {}
+
+    private Responses() {}
+
+    static WebEndpointResponse<Object> ok(Record body) {
+        return new WebEndpointResponse<>(fields(body));
+    }
+
+    static WebEndpointResponse<Object> problem(int status, String why) {
+        return new WebEndpointResponse<>(fields(new Problem(why)), status);
+    }
+
+    static WebEndpointResponse<Object> done() {
+        return ok(new Outcome("done", null));
+    }
+
+    static WebEndpointResponse<Object> refused(String why) {
+        return new WebEndpointResponse<>(fields(new Outcome("refused", why)), CONFLICT);
+    }
+
+    static Map<String, Object> fields(Record body) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (body instanceof Timeline.Entry) {
+            fields.put("kind", body.getClass().getSimpleName().toUpperCase(Locale.ROOT));
+        }
+        for (RecordComponent component : body.getClass().getRecordComponents()) {
+            Method accessor = component.getAccessor();
+            ReflectionUtils.makeAccessible(accessor);
+            Object value = ReflectionUtils.invokeMethod(accessor, body);
+            if (value != null) {
+                fields.put(component.getName(), plain(value));
+            }
+        }
+        return fields;
+    }
+
+    private static Object plain(Object value) {
+        if (value instanceof Record nested) {
+            return fields(nested);
+        } else if (value instanceof Collection<?> values) {
+            return values.stream().map(Responses::plain).toList();
+        } else if (value instanceof Number || value instanceof Boolean || value instanceof Map) {
+            return value;
+        }
+        return value.toString();
+    }
+}
