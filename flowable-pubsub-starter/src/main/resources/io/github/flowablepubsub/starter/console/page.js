@@ -1,33 +1,76 @@
 /** Builds the page out of elements and text. What a message brings is text, and never anything else. */
 
-/** An element. Functions among the attributes listen to events; what is undefined, null or false is left out. */
+/**
+ * An HTML element. Functions among the attributes listen to events; what is undefined, null or false is left out.
+ * @template {keyof HTMLElementTagNameMap} T
+ * @param {T} tag
+ * @param {Attributes} attributes
+ * @param {Content[]} content
+ */
 export function el(tag, attributes, ...content) {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes ?? {})) {
+  return build(document.createElement(tag), attributes, content);
+}
+
+/**
+ * @param {string} tag
+ * @param {Attributes} attributes
+ * @param {Content[]} content
+ */
+export function svg(tag, attributes, ...content) {
+  return build(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, content);
+}
+
+/**
+ * @param {Content} content
+ * @returns {(Node | string)[]}
+ */
+export function nodes(content) {
+  if (Array.isArray(content)) {
+    return content.flatMap(nodes);
+  }
+  return content ? [content] : [];
+}
+
+/**
+ * @template {Element} E
+ * @param {E} element
+ * @param {Attributes} attributes
+ * @param {Content} content
+ */
+function build(element, attributes, content) {
+  for (const [name, value] of Object.entries(attributes)) {
     if (typeof value === "function") {
       element.addEventListener(name, value);
     } else if (value !== undefined && value !== null && value !== false) {
-      element.setAttribute(name, value === true ? "" : value);
+      element.setAttribute(name, value === true ? "" : String(value));
     }
   }
-  element.append(...content.flat(Infinity).filter((part) => part !== undefined && part !== null && part !== false));
+  element.append(...nodes(content));
   return element;
 }
 
+/** @type {Record<string, string[]>} */
 const STATES = {
   PARKED: ["◆", "Parked"],
-  WAITING: ["◷", "Waits"],
+  WAITING: ["◷", "Waiting"],
   OPEN: ["▸", "Open"],
   DONE: ["✓", "Delivered"],
   DISCARDED: ["✕", "Discarded"],
 };
 
-/** The word for a state. */
+/**
+ * The word for a state.
+ * @param {string} state
+ */
 export function word(state) {
   return STATES[state]?.[1] ?? state;
 }
 
-/** A state by sign and word, with its reason. */
+/**
+ * A state by sign and word, with its reason.
+ * @param {string} state
+ * @param {string} [reason]
+ */
 export function badge(state, reason) {
   const sign = el("span", { "aria-hidden": "true", class: "sign" }, STATES[state]?.[0] ?? "?");
   return el("span", { class: "badge " + state }, sign, " ", word(state), reason && [" ", el("code", {}, reason)]);
@@ -35,7 +78,11 @@ export function badge(state, reason) {
 
 const numbers = new Intl.NumberFormat("en");
 
-/** A number of things: "1 message", "12,000 messages". */
+/**
+ * A number of things: "1 message", "12,000 messages".
+ * @param {number} number
+ * @param {string} [thing]
+ */
 export function count(number, thing) {
   return numbers.format(number) + (thing ? " " + thing + (number === 1 ? "" : "s") : "");
 }
@@ -43,23 +90,101 @@ export function count(number, thing) {
 const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
 const day = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 
-/** A time in the reader's time zone; with the day, unless that is today. */
+/**
+ * A time in the reader's time zone; with the day, unless that is today.
+ * @param {string} iso
+ */
 export function time(iso) {
   const date = new Date(iso);
   const today = date.toDateString() === new Date().toDateString();
   return el("time", { datetime: iso, title: iso }, (today ? "" : day.format(date) + ", ") + clock.format(date));
 }
 
-/** How long ago that was, roughly. */
+/**
+ * How long ago that was, roughly.
+ * @param {string} iso
+ */
 export function ago(iso) {
-  const seconds = Math.max(0, (Date.now() - new Date(iso)) / 1000);
-  const [size, unit] = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]].find(([size]) => seconds >= size * 2) ?? [1, "s"];
+  const seconds = Math.max(0, (Date.now() - Date.parse(iso)) / 1000);
+  /** @type {[number, string][]} */
+  const units = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
+  const [size, unit] = units.find(([size]) => seconds >= size * 2) ?? [1, "s"];
   return Math.floor(seconds / size) + " " + unit + " ago";
 }
 
-/** A sentence, its times in the reader's time zone. */
+/**
+ * A sentence, its times in the reader's time zone.
+ * @param {string} text
+ */
 export function sentence(text) {
   return text
     .split(/(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z)/)
     .map((part, index) => (index % 2 === 1 ? time(part) : part));
+}
+
+/** @param {string} id */
+export function byId(id) {
+  return /** @type {HTMLElement} */ (document.getElementById(id));
+}
+
+/**
+ * @param {string} label
+ * @param {string[]} columns
+ * @param {Content[][]} rows
+ */
+export function table(label, columns, rows) {
+  return el(
+    "table",
+    { "aria-label": label },
+    el("thead", {}, el("tr", {}, columns.map((name) => el("th", { scope: "col" }, name)))),
+    el("tbody", {}, rows.map(([first, ...rest]) => el("tr", {}, el("th", { scope: "row" }, first), rest.map((cell) => el("td", {}, cell))))),
+  );
+}
+
+/**
+ * A link to the timeline of an order.
+ * @param {string} search
+ * @param {string} [label]
+ */
+export function orderLink(search, label = search) {
+  return el("a", { href: "#/search?q=" + encodeURIComponent(search) }, label);
+}
+
+/** @param {unknown} error */
+export function errorText(error) {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/**
+ * Renders a response into a part of the page, or why it could not be loaded.
+ * @template T
+ * @param {HTMLElement} target
+ * @param {Promise<T>} response
+ * @param {(value: T) => Content | Promise<Content>} render
+ */
+export async function fill(target, response, render) {
+  try {
+    target.replaceChildren(...nodes(await render(await response)));
+  } catch (error) {
+    target.replaceChildren(el("p", { class: "trouble" }, "Can't show this: ", errorText(error)));
+  }
+  target.removeAttribute("aria-busy");
+}
+
+/**
+ * A section that is still loading.
+ * @param {string} name
+ */
+export function section(name) {
+  return el("section", { class: name, "aria-busy": "true" });
+}
+
+/**
+ * The values of a submitted form.
+ * @param {Event} event
+ */
+export function submitted(event) {
+  event.preventDefault();
+  const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
+  return Object.fromEntries([...form].map(([name, value]) => [name, String(value)]));
 }

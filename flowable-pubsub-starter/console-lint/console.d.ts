@@ -1,0 +1,62 @@
+// Types for the console's JSDoc comments: the parts of the endpoint's responses that it reads.
+
+type Content = Node | string | false | null | undefined | Content[];
+type Attributes = Record<string, string | number | boolean | null | undefined | ((event: Event) => unknown)>;
+type Filter = Record<string, string | undefined>;
+type Question = { title: string; content: Content; button: HTMLButtonElement; needsReason?: boolean };
+
+type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; csrf?: { header: string; token: string } };
+type Result = { result: string; state?: string; why?: string };
+
+type ChannelKey = { channel: string; channelTenant?: string };
+type Channel = ChannelKey & {
+  state: string; up?: boolean; why?: string; subscription?: string; since?: string; lastMessage?: string; stored?: number; findings?: string[];
+};
+type Channels = {
+  relay: boolean;
+  channels: Channel[];
+  pauses: (ChannelKey & { scope: string; since: string; actor: string; why?: string })[];
+  stuckDeliveries: { row: number; correlationKey?: string; activity?: string; seconds: number }[];
+};
+
+type Group = ChannelKey & { state: string; reason?: string; messages: number; oldest: string; newest: number; advice?: string };
+type Groups = { groups: Group[]; complete: boolean };
+type Message = ChannelKey & {
+  id: number; messageId: string; event?: string; tenant?: string; correlationKey?: string; orderKey: string; orderingKey?: string;
+  state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string;
+  publishedAt: string; receivedAt: string; nextAttempt?: string; waitingSince?: string; alarmedAt?: string; failedSince?: string;
+};
+type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
+type Receiver = { instance?: string; businessKey?: string; activity?: string; since?: string };
+type MessageDetails = Message & MessageContent & {
+  diagnosis: { cause: string; nextStep: string; blockedBy?: number };
+  candidates?: (Receiver & { receiver: string })[];
+  cleared: boolean;
+  original?: MessageContent;
+};
+type Preview = { problem?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
+
+type Wait = Receiver & { instance: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean };
+type Waits = { byChannel: Record<string, number>; instances: Wait[] };
+type Send = {
+  job: string; state: "PENDING" | "FAILING" | "DEAD_LETTERED"; channel: string; event: string;
+  instance: string; businessKey?: string; activity: string; since?: string; nextAttempt?: string; error?: string;
+};
+type Sends = { channels: { channel: string; pending: number; failing: number; deadLettered: number }[]; unsent: Send[] };
+
+type AuditEntry = ChannelKey & {
+  at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
+};
+type Instance = { id: string; businessKey?: string; ended?: string };
+type Entry = { at: string } & (
+  | { kind: "STARTED" | "ENDED"; instance: string }
+  | { kind: "RECEIVED"; row: number; channel: string; event?: string; state: string; reason?: string }
+  | { kind: "DELIVERED"; event?: string; instance: string; activity?: string }
+  | { kind: "SENT"; channel: string; event: string }
+  | { kind: "ACTION"; audit: AuditEntry }
+);
+type Timeline = { entries: Entry[]; instances: Instance[]; waiting: Wait[]; unsent: Send[]; suggestions: string[]; complete: boolean };
+
+type Point = { x: number; y: number };
+type Shape = Point & { id: string; name?: string; kind: string; width: number; height: number; tokens: number };
+type Diagram = { name: string; shapes: Shape[]; flows: Point[][] };

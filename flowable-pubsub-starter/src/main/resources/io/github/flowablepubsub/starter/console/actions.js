@@ -1,0 +1,80 @@
+/** Confirms a change, sends it, and reports its result. */
+import { post, session } from "./api.js";
+import { byId, el, errorText, submitted, word } from "./page.js";
+
+/**
+ * Resolves to the form's values, or to null if the operator cancels.
+ * @param {Question} question
+ * @returns {Promise<Record<string, string> | null>}
+ */
+export function confirmChange({ title, content, button, needsReason }) {
+  const { promise, resolve } = Promise.withResolvers();
+  /** @param {Event} event */
+  const submit = (event) => {
+    const given = submitted(event);
+    if (given.actor) {
+      sessionStorage.setItem("actor", given.actor);
+    }
+    resolve(given);
+    dialog.close();
+  };
+  const close = () => {
+    resolve(null);
+    dialog.remove();
+  };
+  const text = { pattern: ".*\\S.*", autocomplete: "off" };
+  const form = el(
+    "form",
+    { submit },
+    el("h2", { id: "question" }, title),
+    content,
+    el("label", {}, "Reason, for the audit trail", !needsReason && " (optional)", el("input", { ...text, name: "why", required: needsReason, maxlength: 1000 })),
+    !session.user && el("label", {}, "Your name", el("input", { ...text, name: "actor", required: true, value: sessionStorage.getItem("actor") })),
+    el("p", { class: "actions" }, button, el("button", { type: "button", click: () => dialog.close() }, "Cancel")),
+  );
+  /** @type {HTMLDialogElement} */
+  const dialog = el("dialog", { "aria-labelledby": "question", close }, form);
+  document.body.append(dialog);
+  dialog.showModal();
+  return promise;
+}
+
+/** @param {string} label */
+export function mainButton(label) {
+  return el("button", { class: "main" }, label);
+}
+
+/**
+ * Shows the result of a change, and reloads the view.
+ * @param {Content[]} text
+ */
+export function report(...text) {
+  /** @type {HTMLElement} */
+  const note = el("div", {}, el("p", {}, text), el("button", { click: () => note.remove() }, "Close"));
+  byId("news").replaceChildren(note);
+  dispatchEvent(new Event("inboxchange"));
+}
+
+/**
+ * @param {Question} question
+ * @param {string} path
+ * @param {object} body
+ * @param {string} success
+ */
+export async function change(question, path, body, success) {
+  const given = await confirmChange(question);
+  if (!given) {
+    return;
+  }
+  try {
+    /** @type {Result} */
+    const { result, state, why } = await post(path, { ...body, ...given });
+    if (result === "notAsSeen") {
+      report(`Nothing was done: the message has changed since you looked. It is now ${word(state ?? "gone").toLowerCase()}.`);
+    } else {
+      report(result === "done" ? success : `${why}.`);
+    }
+  } catch (error) {
+    report(`The change was not confirmed: ${errorText(error)}`);
+  }
+}

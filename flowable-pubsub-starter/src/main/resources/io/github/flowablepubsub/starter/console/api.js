@@ -1,0 +1,48 @@
+/** Requests to the endpoint beside which the console is served. */
+
+const ENDPOINT = location.origin + location.pathname.replace(/\/console$/, "");
+
+/** @type {Session} */
+export const session = { mayWrite: false, mayPause: false, mayEdit: false };
+
+export async function loadSession() {
+  Object.assign(session, await get("/session"));
+}
+
+/** @param {Record<string, string | number | boolean | undefined>} parameters */
+export function query(parameters) {
+  const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
+  return "?" + new URLSearchParams(given.map(([name, value]) => [name, String(value)]));
+}
+
+/** @param {string} path */
+export async function get(path) {
+  return read(await fetch(ENDPOINT + path));
+}
+
+/**
+ * Also resolves when the change was refused; the result then has the reason.
+ * @param {string} path
+ * @param {object} body
+ */
+export async function post(path, body) {
+  /** @param {Record<string, string>} csrf */
+  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", headers: { "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
+  await loadSession(); // a login replaces the CSRF token
+  const response = await send(session.csrf ? { [session.csrf.header]: session.csrf.token } : {});
+  // An application that is set up for single-page apps expects the cookie's unmasked token.
+  const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]+)/);
+  if (response.status === 403 && cookie) {
+    return read(await send({ "X-XSRF-TOKEN": cookie[1] }));
+  }
+  return read(response);
+}
+
+/** @param {Response} response */
+async function read(response) {
+  const answer = await response.json().catch(() => null);
+  if (!answer || (!response.ok && response.status !== 409)) {
+    throw new Error(answer?.why ?? `The application responded with status ${response.status}. Reload the page; you may have to log in again.`);
+  }
+  return answer;
+}

@@ -1,0 +1,161 @@
+/** One message: cause, next step and buttons; then diagram, timeline and content. */
+import { change, mainButton } from "./actions.js";
+import { get, query, session } from "./api.js";
+import { editMessage } from "./edit.js";
+import { showOrder } from "./order.js";
+import { ago, badge, count, el, fill, orderLink, section, sentence, time } from "./page.js";
+
+const POLL_MILLIS = 2000;
+const MAX_BODY = 100_000;
+const ACTIONS = {
+  retry: ["Retry", "It gets a new time to live.", "retried"],
+  discard: ["Discard", "No process will receive it.", "discarded"],
+  deliver: ["Deliver", "Only this receiver gets it: ", "delivered"],
+};
+
+/**
+ * @param {HTMLElement} view
+ * @param {string} id
+ */
+export function messageView(view, id) {
+  const order = section("order");
+  return Promise.all([
+    fill(view, get("/" + id), (message) => {
+      followDelivery(view, message);
+      return showMessage(message, order);
+    }),
+    fill(order, get("/messages/timeline" + query({ q: id })), showOrder),
+  ]);
+}
+
+/**
+ * Shows the outcome once an open message, such as one that was just retried, has had its delivery attempt.
+ * @param {HTMLElement} view
+ * @param {Message} shown
+ */
+function followDelivery(view, shown) {
+  if (shown.state !== "OPEN" || !view.isConnected) {
+    return;
+  }
+  setTimeout(async () => {
+    const { state, attempts } = await get("/" + shown.id).catch(() => shown);
+    if (state === shown.state && attempts === shown.attempts) {
+      followDelivery(view, shown);
+    } else {
+      messageView(view, String(shown.id));
+    }
+  }, POLL_MILLIS);
+}
+
+/**
+ * @param {MessageDetails} message
+ * @param {HTMLElement} order
+ */
+function showMessage(message, order) {
+  const { cause, nextStep, blockedBy } = message.diagnosis;
+  const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
+  // For other reasons the error repeats what the page shows.
+  const errorIsCause = unfinished && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
+  const error = message.error && el("details", { open: errorIsCause }, el("summary", {}, "Last error"), el("pre", { tabindex: 0 }, message.error));
+  return [
+    el("h2", {}, message.correlationKey ?? "Message without a key"),
+    el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, received ${ago(message.receivedAt)}`)),
+    el(
+      "div",
+      { class: `diagnosis ${message.state}` },
+      el("p", { class: "title" }, sentence(cause)),
+      el("p", {}, sentence(nextStep), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]),
+      unfinished && session.mayWrite && showButtons(message),
+      error,
+    ),
+    showCandidates(message),
+    order,
+    el("h3", {}, "Details"),
+    showFacts(message),
+    showBody(message),
+  ];
+}
+
+/** @param {MessageDetails} message */
+function showButtons(message) {
+  return el(
+    "p",
+    { class: "actions" },
+    message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
+    message.state === "PARKED" && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
+    el("button", { click: () => act("discard", message) }, "Discard"),
+  );
+}
+
+/**
+ * @param {keyof ACTIONS} action
+ * @param {Message} message
+ * @param {string} [receiver]
+ */
+function act(action, { id, state, attempts, nextAttempt }, receiver) {
+  const [name, text, done] = ACTIONS[action];
+  const question = { title: `${name} this message?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" };
+  return change(question, `/${id}/${action}`, { state, attempts, nextAttempt, receiver }, `The message was ${done}.`);
+}
+
+/** @param {MessageDetails} message */
+function showCandidates(message) {
+  const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, since }) => {
+    const deliver = { click: () => act("deliver", message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
+    return el(
+      "li",
+      {},
+      session.mayWrite && el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
+      el("p", {}, instance && orderLink(instance, businessKey), activity && [" at ", el("b", {}, activity)], since && [" since ", time(since)]),
+      el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
+    );
+  });
+  return items.length > 0 && [el("h3", {}, "Waiting receivers"), el("ul", { class: "cards" }, items)];
+}
+
+/** @param {Message} message */
+function showFacts(message) {
+  /** @param {string} [iso] */
+  const at = (iso) => iso && time(iso);
+  const facts = {
+    Row: String(message.id),
+    "Message id": message.messageId,
+    Event: message.event,
+    "Order key": message.orderKey !== message.correlationKey && message.orderKey,
+    "Ordering key": message.orderingKey,
+    Tenant: message.tenant,
+    "Channel tenant": message.channelTenant,
+    Published: at(message.publishedAt),
+    "Waiting since": at(message.waitingSince),
+    Alerted: at(message.alarmedAt),
+    "Failing since": at(message.failedSince),
+    "Next attempt": message.state === "OPEN" && at(message.nextAttempt),
+    "Changed by": message.by,
+    "Delivery attempts": count(message.attempts),
+    Duplicates: count(message.duplicates),
+  };
+  return el("dl", {}, Object.entries(facts).map(([name, value]) => value && el("div", {}, el("dt", {}, name), el("dd", {}, value))));
+}
+
+/** @param {MessageDetails} message */
+function showBody(message) {
+  if (message.payload === undefined) {
+    return el("p", { class: "quiet" }, "To see or edit body and attributes, set flowable.pubsub.admin.show-payload.");
+  }
+  return !message.cleared && [showContent(message, "Attributes", "Body"), message.original && showContent(message.original, "Original attributes", "Original body")];
+}
+
+/**
+ * @param {MessageContent} content
+ * @param {string} attributesTitle
+ * @param {string} bodyTitle
+ */
+function showContent({ payload = "", payloadIsBase64, attributes }, attributesTitle, bodyTitle) {
+  return [
+    el("h3", {}, attributesTitle),
+    el("pre", { tabindex: 0 }, attributes),
+    el("h3", {}, bodyTitle, payloadIsBase64 && " (Base64)"),
+    el("pre", { tabindex: 0 }, payload.slice(0, MAX_BODY) || "empty"),
+    payload.length > MAX_BODY && el("p", {}, `Truncated after ${count(MAX_BODY, "character")}; the database has all of it.`),
+  ];
+}

@@ -1,0 +1,75 @@
+/** What needs attention: overdue instances, failed sends and parked messages. */
+import { get } from "./api.js";
+import { showChannels, showNotices } from "./channels.js";
+import { showDay } from "./chart.js";
+import { showGroups } from "./groups.js";
+import { loadMessages, showList } from "./list.js";
+import { byId, count, el, fill, section } from "./page.js";
+import { showOutbound, showUnsent } from "./sends.js";
+import { showWaits, totalWaits } from "./waiting.js";
+
+const REFRESH_MILLIS = 15_000;
+
+/**
+ * @param {HTMLElement} view
+ * @param {Filter} filter
+ */
+export function overviewView(view, filter) {
+  const [verdict, overdue, unsent, groups, inbound, outbound, chart, list] = ["verdict", "overdue", "unsent", "groups", "channels", "channels", "chart", "list"].map(section);
+  view.append(verdict, overdue, unsent, el("div", { class: "columns" }, groups, el("div", {}, inbound, outbound, chart)), list);
+  view.removeAttribute("aria-busy");
+  const load = () => {
+    const [counts, waits, sends, node] = ["/groups", "/instances/overdue?limit=10", "/sends/unsent?limit=10", "/channels"].map(get);
+    return Promise.all([
+      fill(verdict, Promise.all([counts, waits, sends]), (all) => showVerdict(...all)),
+      fill(overdue, waits, ({ instances }) => showWaits("Overdue instances", instances)),
+      fill(unsent, sends, (response) => showUnsent(response.unsent)),
+      fill(groups, counts, showGroups),
+      fill(inbound, node, showChannels),
+      fill(outbound, sends, showOutbound),
+      fill(byId("notices"), node, showNotices),
+    ]);
+  };
+  refresh(view, load);
+  return Promise.all([
+    load().then(() => fill(chart, get("/day"), showDay)),
+    fill(list, Promise.all([loadMessages(filter), get("/channels")]), ([page, { channels }]) => showList(page, filter, channels)),
+  ]);
+}
+
+/**
+ * Reloads periodically, while the view is visible and nobody is using it.
+ * @param {HTMLElement} view
+ * @param {() => Promise<unknown>} load
+ */
+function refresh(view, load) {
+  setTimeout(async () => {
+    if (!view.isConnected) {
+      return;
+    }
+    if (!document.hidden && !view.querySelector(":focus") && !document.querySelector("dialog")) {
+      await load();
+    }
+    refresh(view, load);
+  }, REFRESH_MILLIS);
+}
+
+/**
+ * @param {Groups} counts
+ * @param {Waits} overdue
+ * @param {Sends} sends
+ */
+function showVerdict({ groups, complete }, overdue, sends) {
+  /** @param {Group[]} some */
+  const messages = (some) => some.reduce((sum, group) => sum + group.messages, 0);
+  const problems = Object.entries({
+    "overdue instance": totalWaits(overdue),
+    "failed send": sends.channels.reduce((sum, { failing, deadLettered }) => sum + failing + deadLettered, 0),
+    "parked message": messages(groups.filter(({ state }) => state === "PARKED")),
+    "failing message": messages(groups.filter(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"))),
+  }).filter(([, number]) => number > 0);
+  return [
+    el("h2", { class: problems.length > 0 && "alarm" }, problems.map(([what, number]) => count(number, what)).join(", ") || "Nothing is overdue, failing or parked"),
+    !complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
+  ];
+}

@@ -1,0 +1,41 @@
+/** Outbound channels and their unsent events. */
+import { change, mainButton } from "./actions.js";
+import { session } from "./api.js";
+import { count, el, orderLink, time } from "./page.js";
+
+const STATES = { PENDING: "Pending", FAILING: "Failing", DEAD_LETTERED: "Dead-lettered" };
+
+/** @param {Sends} response */
+export function showOutbound({ channels }) {
+  const items = channels.map(({ channel, pending, failing, deadLettered }) =>
+    el(
+      "li",
+      {},
+      el("b", {}, channel),
+      el("p", { class: failing + deadLettered > 0 ? "trouble" : "quiet" }, `${count(pending)} pending, ${count(failing)} failing, ${count(deadLettered)} dead-lettered`),
+    ),
+  );
+  return items.length > 0 && [el("h3", {}, "Outbound channels"), el("ul", {}, items)];
+}
+
+/** @param {Send[]} sends */
+export function showUnsent(sends) {
+  return sends.length > 0 && [el("h3", {}, "Unsent events"), el("ul", { class: "cards" }, sends.map(showSend))];
+}
+
+/** @param {Send} send */
+function showSend(send) {
+  const failed = send.state !== "PENDING";
+  const retry = () => {
+    const question = { title: "Retry this send?", content: `${send.event} is published to ${send.channel}.`, button: mainButton("Retry") };
+    return change(question, `/sends/${encodeURIComponent(send.job)}/retry`, {}, "The send was retried.");
+  };
+  return el(
+    "li",
+    {},
+    failed && session.mayWrite && el("p", { class: "actions" }, el("button", { click: retry }, "Retry send")),
+    el("p", {}, el("b", { class: failed && "trouble" }, STATES[send.state]), ` ${send.event} to ${send.channel} for `, orderLink(send.instance, send.businessKey)),
+    el("p", { class: "quiet" }, `At ${send.activity}`, send.since && [" since ", time(send.since)], send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)]),
+    send.error && el("p", {}, send.error),
+  );
+}
