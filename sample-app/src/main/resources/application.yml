@@ -17,6 +17,9 @@ flowable:
     relay:
       # How soon a repair by SQL is seen; the default is 5s.
       sweep-interval: 1s
+    admin:
+      read-roles: READER
+      write-roles: OPERATOR
 
 sample:
   # Where orders are published, for the service provider.
@@ -27,6 +30,8 @@ sample:
   subscription: auftrag-abgeschlossen-sub
   # Short, so that the story needn't wait long for a message that nobody wants. In production: days.
   time-to-live: PT5S
+  # An order is overdue when it has waited this long for its completion. In production: hours or days.
+  expect-within: PT4S
   # The story has failed when it has not ended by then.
   deadline: 60s
   # One more order, with a double token that is left for you to repair. As environment variable: SAMPLE_LEAVEAMBIGUOUS.
@@ -54,7 +59,7 @@ logging:
     root: WARN
   pattern:
     # What is parked is told by the story; here only that the log says so.
-    console: "    [log] %-5level %replace(%msg){'^(Message parked as [A-Z_]+).*', '$1 ...'}%n%rEx{8}"
+    console: "    [log] %-5level %replace(%msg){'^(Message parked as [A-Z_]+|Instance overdue).*', '$1 ...'}%n%rEx{8}"
 
 ---
 # For a look with Flowable's Admin UI (Maven profile flowable-7): see README.md of the sample.

@@ -1,10 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
     xmlns:flowable="http://flowable.org/bpmn"
+    xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI"
+    xmlns:dc="http://www.omg.org/spec/DD/20100524/DC"
+    xmlns:di="http://www.omg.org/spec/DD/20100524/DI"
     targetNamespace="https://flowablepubsub.github.io/sample">
   <process id="auftrag-ausfuehrung" name="Auftrag ausführen">
     <startEvent id="start"/>
-    <sequenceFlow sourceRef="start" targetRef="auftragUebergeben"/>
+    <sequenceFlow id="flow1" sourceRef="start" targetRef="auftragUebergeben"/>
 
     <startEvent id="auftragErteilt" name="Großer Auftrag erteilt">
       <extensionElements>
@@ -13,7 +16,7 @@
         <flowable:eventOutParameter source="positionen" target="positionen"/>
       </extensionElements>
     </startEvent>
-    <sequenceFlow sourceRef="auftragErteilt" targetRef="auftragUebergeben"/>
+    <sequenceFlow id="flow2" sourceRef="auftragErteilt" targetRef="auftragUebergeben"/>
 
     <serviceTask id="auftragUebergeben" name="Auftrag übergeben" flowable:type="send-event">
       <extensionElements>
@@ -23,7 +26,7 @@
         <flowable:channelKey>auftraege</flowable:channelKey>
       </extensionElements>
     </serviceTask>
-    <sequenceFlow sourceRef="auftragUebergeben" targetRef="wartenAufAbschluss"/>
+    <sequenceFlow id="flow3" sourceRef="auftragUebergeben" targetRef="wartenAufAbschluss"/>
 
     <intermediateCatchEvent id="wartenAufAbschluss" name="Warten auf Abschluss">
       <extensionElements>
@@ -32,12 +35,28 @@
         <flowable:eventOutParameter source="erledigtePositionen" target="erledigtePositionen"/>
       </extensionElements>
     </intermediateCatchEvent>
-    <sequenceFlow sourceRef="wartenAufAbschluss" targetRef="rechnungStellen"/>
+    <sequenceFlow id="flow4" sourceRef="wartenAufAbschluss" targetRef="rechnungStellen"/>
 
     <!-- Asynchronous, so that a failing invoice never undoes the delivery of the message. -->
     <serviceTask id="rechnungStellen" name="Rechnung stellen" flowable:async="true"
         flowable:delegateExpression="${rechnungStellen}"/>
-    <sequenceFlow sourceRef="rechnungStellen" targetRef="ende"/>
+    <sequenceFlow id="flow5" sourceRef="rechnungStellen" targetRef="ende"/>
     <endEvent id="ende"/>
   </process>
+
+  <bpmndi:BPMNDiagram>
+    <bpmndi:BPMNPlane bpmnElement="auftrag-ausfuehrung">
+      <bpmndi:BPMNShape bpmnElement="start"><dc:Bounds x="60" y="42" width="36" height="36"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="auftragErteilt"><dc:Bounds x="60" y="112" width="36" height="36"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="auftragUebergeben"><dc:Bounds x="160" y="25" width="110" height="70"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="wartenAufAbschluss"><dc:Bounds x="340" y="42" width="36" height="36"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="rechnungStellen"><dc:Bounds x="446" y="25" width="110" height="70"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="ende"><dc:Bounds x="620" y="42" width="36" height="36"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNEdge bpmnElement="flow1"><di:waypoint x="96" y="60"/><di:waypoint x="160" y="60"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="flow2"><di:waypoint x="96" y="130"/><di:waypoint x="215" y="130"/><di:waypoint x="215" y="95"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="flow3"><di:waypoint x="270" y="60"/><di:waypoint x="340" y="60"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="flow4"><di:waypoint x="376" y="60"/><di:waypoint x="446" y="60"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="flow5"><di:waypoint x="556" y="60"/><di:waypoint x="620" y="60"/></bpmndi:BPMNEdge>
+    </bpmndi:BPMNPlane>
+  </bpmndi:BPMNDiagram>
 </definitions>

@@ -58,7 +58,7 @@ class Judge {
         String name = "order " + expected.auftragId();
         Invoices.Invoice invoice = invoices.find(expected.auftragId()).orElse(null);
         compare(
-                name + " invoiced positions",
+                name + " invoiced line items",
                 expected.positionen(),
                 invoice == null ? null : invoice.positionen(),
                 all);

@@ -24,6 +24,9 @@ final class PubSubEndpoint implements ApplicationContextInitializer<Configurable
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
         String emulator = first(environment, EMULATOR, "spring.cloud.gcp.pubsub.emulator-host", "PUBSUB_EMULATOR_HOST");
+        if ("false".equalsIgnoreCase(emulator)) {
+            emulator = null;
+        }
         String project =
                 first(environment, PROJECT, "spring.cloud.gcp.pubsub.project-id", "spring.cloud.gcp.project-id");
         if (emulator == null && project == null) {

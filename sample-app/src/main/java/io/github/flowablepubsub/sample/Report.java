@@ -63,7 +63,7 @@ class Report {
     }
 
     private String messages(Ending ending) {
-        Table table = new Table("message", "event", "key", "state", "reason", "tries", "dupl.", "in plain words");
+        Table table = new Table("message", "event", "key", "state", "reason", "attempts", "dupl.", "in plain words");
         for (Ending.OfMessage expected : ending.messages()) {
             inbox.find(expected.messageId())
                     .ifPresentOrElse(
@@ -86,7 +86,7 @@ class Report {
     }
 
     private String orders(Ending ending) {
-        Table table = new Table("order", "process", "invoice", "positions", "in plain words");
+        Table table = new Table("order", "process", "invoice", "line items", "in plain words");
         for (Ending.OfOrder expected : ending.orders()) {
             String order = expected.auftragId();
             Invoices.Invoice invoice = invoices.find(order).orElse(null);

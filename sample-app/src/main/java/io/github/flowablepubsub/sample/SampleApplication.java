@@ -18,6 +18,8 @@ public class SampleApplication {
 
     /** Runs it. */
     public static void main(String[] args) {
+        // With AUTO_SERVER=TRUE, H2 would otherwise listen on all interfaces.
+        System.getProperties().putIfAbsent("h2.bindAddress", "127.0.0.1");
         ConfigurableApplicationContext context = builder().run(args);
         if (context.getBean(SampleProperties.class).exit()) {
             System.exit(SpringApplication.exit(context));

@@ -20,6 +20,8 @@ class Security {
     /** Whoever has it may discard messages, and deliver them to any process. */
     private static final String OPERATOR = "OPERATOR";
 
+    private static final String READER = "READER";
+
     @Bean
     SecurityFilterChain inboxSecurity(HttpSecurity http) throws Exception {
         PathPatternRequestMatcher.Builder path = PathPatternRequestMatcher.withDefaults();
@@ -28,21 +30,26 @@ class Security {
                                 path.matcher("/actuator/health/**"), path.matcher("/error"))
                         .permitAll()
                         .requestMatchers(inbox)
-                        .hasRole(OPERATOR)
+                        .hasAnyRole(OPERATOR, READER)
                         .anyRequest()
                         .denyAll())
                 // The session remembers who logged in. Without it, each of the page's requests would hash the password.
                 .httpBasic(basic -> basic.securityContextRepository(new HttpSessionSecurityContextRepository()))
-                .csrf(csrf -> csrf.ignoringRequestMatchers(inbox))
                 .build();
     }
 
     @Bean
     UserDetailsService operators(Operator operator) {
         PasswordEncoder encoder = PasswordEncoderFactories.createDelegatingPasswordEncoder();
-        return new InMemoryUserDetailsManager(User.withUsername(operator.name())
-                .password(encoder.encode(operator.password()))
-                .roles(OPERATOR)
-                .build());
+        String password = encoder.encode(operator.password());
+        return new InMemoryUserDetailsManager(
+                User.withUsername(operator.name())
+                        .password(password)
+                        .roles(OPERATOR)
+                        .build(),
+                User.withUsername(operator.name() + "-reader")
+                        .password(password)
+                        .roles(READER)
+                        .build());
     }
 }

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.sample;
 
+import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.PubSubInboxService;
 import java.io.PrintStream;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import org.springframework.stereotype.Component;
 class Stage {
 
     private final Watch watch;
+    private final PubSubInboxService service;
     private final ServiceProvider provider;
     private final Inbox inbox;
     private final Orders orders;
@@ -22,12 +25,14 @@ class Stage {
     private int chapters;
 
     Stage(
+            PubSubInboxService service,
             Watch watch,
             ServiceProvider provider,
             Inbox inbox,
             Orders orders,
             Invoices invoices,
             Surroundings surroundings) {
+        this.service = service;
         this.watch = watch;
         this.provider = provider;
         this.inbox = inbox;
@@ -115,6 +120,17 @@ class Stage {
                 deadline,
                 () -> orders.waiting(order).size(),
                 tokens -> tokens == count);
+    }
+
+    WaitingInstance awaitOverdue(String order) {
+        return watch.until(
+                        "order " + order + " to be overdue",
+                        deadline,
+                        () -> service.search(order).waiting().stream()
+                                .filter(WaitingInstance::overdue)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     void awaitAcks() {

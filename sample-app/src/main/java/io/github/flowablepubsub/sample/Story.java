@@ -42,11 +42,15 @@ class Story {
         stage.begin(ending, deadline);
         twice(ending, order + "1001");
         unknownOrder(ending, order + "9999");
+        // Started early, so that it becomes overdue during the other chapters.
+        provider.keepQuietAbout(order + "3001");
+        orders.start(order + "3001", 120);
         allGoesWell(ending, order + "1002", order + "1003", order + "1004");
         overtaking(ending, order + "1005");
         unreadable(ending);
         doubleToken(ending, order + "1006");
         largeOrder(ending, order + "2001");
+        overdue(ending, order + "3001");
         if (leaveAmbiguous) {
             leftForYou(ending, order + "1007");
         }
@@ -151,6 +155,15 @@ class Story {
         stage.awaitMessage(message, "DONE", null);
         stage.say("Order %s: the message only names a file. A bean reads it, and the process starts.", order);
         ending.delivered(stage.answerTo(order), 0, "delivered");
+    }
+
+    private void overdue(Ending ending, String order) {
+        stage.chapter("A completion never comes");
+        ending.open(order, "overdue: its completion never came");
+        stage.say(
+                "Order %s is overdue at %s (policy.expectWithin).",
+                order, String.valueOf(stage.awaitOverdue(order).activity()));
+        stage.say("The log, health, metrics and the console report it.");
     }
 
     private void leftForYou(Ending ending, String order) {

@@ -10,6 +10,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +33,8 @@ class RestTest {
             HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
 
     @Test
-    void showsParkedMessagesToItsUserAndNothingToOthers(CapturedOutput output) throws IOException, InterruptedException {
+    void showsParkedMessagesToItsUserAndNothingToOthers(CapturedOutput output)
+            throws IOException, InterruptedException {
         try (ConfigurableApplicationContext context = SampleApplication.builder()
                 .run("--spring.datasource.url=jdbc:h2:mem:rest;DB_CLOSE_DELAY=-1", "--sample.leave-ambiguous=true")) {
             String port = context.getEnvironment().getRequiredProperty("local.server.port");
@@ -46,6 +49,13 @@ class RestTest {
                     .isEqualTo(200);
             assertThat(get(port, JOBS, "admin:" + printed.group(1)).body())
                     .contains("AMBIGUOUS: ", "UNREADABLE: ", "NO_MATCH: ", "\"total\":3");
+            String overdue = Files.readAllLines(Path.of("../docs/operations.md")).stream()
+                    .filter(line -> line.startsWith("GET /process-api"))
+                    .findFirst()
+                    .orElseThrow()
+                    .substring("GET ".length());
+            assertThat(get(port, overdue, "admin:" + printed.group(1)).body())
+                    .contains("wartenAufAbschluss", "\"total\":3");
             assertThat(get(port, JOBS, "admin:wrong").statusCode()).isEqualTo(401);
             assertThat(get(port, JOBS, "").statusCode()).isEqualTo(401);
             assertThat(get(port, "/idm-api/users", "admin:" + printed.group(1)).statusCode())

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpServer;
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -16,11 +20,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 import org.flowable.engine.runtime.Execution;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 
 /** The inbox in the browser, after the sample's story: an operator looks, and repairs what it left. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -41,6 +56,8 @@ class ConsoleTest {
 
     private static final String IMAGE = "<img src=x onerror=window.hacked=1>";
     private static final String SCRIPT = IMAGE + "<script>window.hacked=1</script>";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private ConfigurableApplicationContext app;
     private Browser browser;
@@ -54,6 +71,7 @@ class ConsoleTest {
                         "--spring.datasource.url=jdbc:h2:mem:console;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
                         "--sample.leave-ambiguous=true",
                         "--sample.user=erika",
+                        "--flowable.pubsub.relay.stuck-after=3s",
                         "--sample.password=geheim",
                         "--flowable.pubsub.admin.show-payload=true");
         browser = Browser.start();
@@ -86,19 +104,20 @@ class ConsoleTest {
     @Order(1)
     void anOperatorSeesBothTokensAndDeliversToTheRightOne_andTheOrderIsInvoicedOnce() throws IOException {
         browser.open(page);
-        assertThat(browser.textWith("3 messages need you.*Connected.*Delivered 8.*" + ORDER))
+        assertThat(browser.textWith("3 parked messages.*Connected.*Delivered 8.*" + ORDER))
                 .contains("AMBIGUOUS", "NO_MATCH", "UNREADABLE", "Logged in as erika");
         isAccessible();
         browser.picture("console", 1000);
 
-        browser.enter(ORDER);
+        browser.enter("Message " + ORDER);
         Orders orders = app.getBean(Orders.class);
         List<String> tokens =
                 orders.waiting(ORDER).stream().map(Execution::getId).toList();
         assertThat(tokens).hasSize(2);
-        assertThat(browser.textWith("Who waits for it now.*Deliver to this one.*Deliver to this one"))
+        assertThat(browser.textWith(
+                        "Waiting receivers.*Deliver to this one.*Deliver to this one.*Warten auf.*Timeline"))
                 .contains(tokens)
-                .contains("wartenAufAbschluss", "It needs a human");
+                .contains("wartenAufAbschluss", "Several tokens or instances wait");
         isAccessible();
         browser.picture("console-message", 1000);
 
@@ -106,8 +125,9 @@ class ConsoleTest {
         browser.textWith("Deliver this message\\?.*" + tokens.get(1));
         isAccessible();
         browser.enter("Deliver");
-        assertThat(browser.textWith("The message was delivered.*It was delivered at"))
-                .contains("erika changed it");
+        assertThat(browser.textWith("The message was delivered.*It was delivered at.*Timeline"))
+                .contains("erika delivered the message")
+                .doesNotContain("Next attempt");
         Invoices invoices = app.getBean(Invoices.class);
         await().until(() -> invoices.find(ORDER).isPresent());
         assertThat(invoices.find(ORDER).orElseThrow().aufrufe()).isEqualTo(1);
@@ -125,6 +145,9 @@ class ConsoleTest {
         browser.click(By.cssSelector("dialog button.main"));
         browser.textWith("Nothing was done: the message has changed since you looked. It is now discarded");
         assertThat(inbox().get(message.id()).orElseThrow().finishedBy()).isEqualTo("kermit");
+        browser.textWith("kermit discarded the message: doppelt");
+        browser.open(page + "#/" + parked(Reason.NO_MATCH).id());
+        assertThat(browser.textWith("Parked NO_MATCH")).doesNotContain("Nothing was done");
     }
 
     @Test
@@ -211,11 +234,233 @@ class ConsoleTest {
                 await().until(() -> Boolean.TRUE.equals(browser.run("return window.done")));
             }
             browser.click(By.tagName("button"));
-            browser.textWith("415|Unsupported");
+            browser.textWith("403|Forbidden|401");
         } finally {
             evil.stop(0);
         }
         assertThat(inbox().get(message.id()).orElseThrow().state()).isEqualTo(MessageState.PARKED);
+    }
+
+    private void search(String text) {
+        browser.open("about:blank");
+        browser.open(page);
+        browser.type(By.name("q"), text + "\n");
+    }
+
+    private void press(String name) {
+        browser.click(By.xpath("//main//button[text()='%1$s' or @aria-label='%1$s']".formatted(name)));
+    }
+
+    private void confirm(String why) {
+        browser.type(By.cssSelector("dialog [name=why]"), why);
+        browser.click(By.cssSelector("dialog button.main"));
+    }
+
+    private void startUnanswered(String order) {
+        app.getBean(ServiceProvider.class).keepQuietAbout(order);
+        app.getBean(Orders.class).start(order, 5);
+        await().atMost(PATIENCE)
+                .until(() -> app.getBean(Orders.class).waiting(order).size() == 1);
+    }
+
+    private void isInvoicedOnce(String order) {
+        Invoices invoices = app.getBean(Invoices.class);
+        await().atMost(PATIENCE).until(() -> invoices.find(order).isPresent());
+        assertThat(invoices.find(order).orElseThrow().aufrufe()).isEqualTo(1);
+    }
+
+    private void healthWarns(String warning) {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            try (InputStream health = URI.create(app.getBean(Surroundings.class).healthUrl())
+                    .toURL()
+                    .openStream()) {
+                assertThat(new String(health.readAllBytes(), StandardCharsets.UTF_8))
+                        .contains(warning);
+            }
+        });
+    }
+
+    @Test
+    @Order(6)
+    void aMessageThatNeverComesIsFound_withItsDiagram() throws IOException {
+        search("  A-30 ");
+        browser.textWith("A-3001.*Overdue.*Warten auf.*Sent auftragUebergeben");
+        assertThat(browser.run("return document.querySelector('svg .active title').textContent"))
+                .isEqualTo("Warten auf Abschluss: 1 token");
+        isAccessible();
+        browser.picture("console-order", 600);
+        healthWarns("overdue instances of channel auftragRueckmeldungen");
+        browser.click(By.linkText("Waiting instances"));
+        browser.textWith("Longest-waiting.*A-3001");
+        browser.picture("console-waiting", 400);
+    }
+
+    @Test
+    @Order(7)
+    void aTypoIsEdited_andTheOrderInvoicedOnce() throws IOException {
+        startUnanswered("A-4711");
+        app.getBean(ServiceProvider.class).complete("A-47l1", 5);
+        InboxFilter typo = InboxFilter.PARKED.withCorrelationKey("A-47l1");
+        await().atMost(PATIENCE)
+                .until(() -> !inbox().find(typo, 0, 1).messages().isEmpty());
+        browser.open(page + "#/" + inbox().find(typo, 0, 1).messages().get(0).id());
+        press("Edit and retry");
+        browser.type(
+                By.name("payload"),
+                Keys.chord(Keys.CONTROL, "a") + "{\"auftragId\": \"A-4711\", \"erledigtePositionen\": 5");
+        browser.click(By.xpath("//button[text()='Preview']"));
+        browser.textWith("can't be read");
+        assertThat(browser.run("return document.querySelector('dialog .main').disabled"))
+                .isEqualTo(true);
+        browser.type(By.name("payload"), "}");
+        browser.click(By.xpath("//button[text()='Preview']"));
+        browser.textWith("Matches A-4711 at wartenAufAbschluss");
+        isAccessible();
+        browser.picture("console-edit", 830);
+        confirm("typo in the order number");
+        browser.textWith(
+                "It was delivered at.*erika edited and retried the message: typo in the order number.*Original.*A-47l1");
+        app.getBean(PubSubServer.class)
+                .redeliver(app.getBean(Surroundings.class).subscription());
+        await().atMost(PATIENCE).until(() -> app.getBean(Surroundings.class).unacked() == 0);
+        isInvoicedOnce("A-4711");
+    }
+
+    @Test
+    @Order(8)
+    void aFailedSendIsRetried_andMarkupInItsModelStaysText() throws IOException {
+        String model = new ClassPathResource("processes/auftrag-ausfuehrung.bpmn20.xml")
+                .getContentAsString(StandardCharsets.UTF_8)
+                .replace("auftrag-ausfuehrung", "export")
+                .replaceAll(" name=\"(Auftrag|Warten)[^\"]*", " name=\"" + IMAGE.replace("<", "&lt;"))
+                .replace(
+                        "auftraege</flowable:channelKey>",
+                        "exports</flowable:channelKey><flowable:failedJobRetryTimeCycle>R1/PT1S</flowable:failedJobRetryTimeCycle>");
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("export.bpmn20.xml", model)
+                .addString(
+                        "exports.channel",
+                        "{\"key\": \"exports\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"exports\"}")
+                .deploy();
+        app.getBean(RuntimeService.class)
+                .startProcessInstanceByKey("export", IMAGE, Map.of("auftragId", "X-1", "positionen", 1));
+        healthWarns("1 dead-lettered sends");
+        search("X-1");
+        browser.textWith("Dead-lettered.*exports.*Timeline");
+        assertThat(browser.run("return document.querySelector('svg .active title').textContent"))
+                .isEqualTo(IMAGE + ": 1 token");
+        assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
+                .isNull();
+
+        PubSubServer server = app.getBean(PubSubServer.class);
+        server.createTopic("exports");
+        server.createSubscription("exports-sub", "exports");
+        browser.click(By.linkText("Overview"));
+        assertThat(browser.textWith("1 failed send.*Dead-lettered.*NOT_FOUND")).contains(IMAGE);
+        browser.picture("console-send", 1000);
+        press("Retry send");
+        confirm("topic created");
+        browser.textWith("The send was retried");
+        await().atMost(PATIENCE).until(() -> server.unacked("exports-sub") == 1);
+    }
+
+    @Test
+    @Order(9)
+    void aPauseHoldsOnTwoNodes() throws IOException {
+        startUnanswered("A-5001");
+        browser.open("about:blank");
+        browser.open(page);
+        press("Pause auftragRueckmeldungen");
+        confirm("maintenance");
+        browser.textWith("Channel auftragRueckmeldungen is paused.*maintenance");
+        healthWarns("is paused (DELIVERY)");
+
+        PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(new PubSubSettings()
+                .setSweepInterval(Duration.ofMillis(100))
+                .setPlaceholders(app.getEnvironment()::resolveRequiredPlaceholders)
+                .setConnection(PubSubConnection.toEmulator(
+                        PubSubServer.PROJECT, app.getBean(PubSubServer.class).endpoint())));
+        StandaloneProcessEngineConfiguration configuration = new StandaloneProcessEngineConfiguration();
+        configuration.setDataSource(app.getBean(DataSource.class));
+        configuration.setEngineName("second");
+        configuration.setIdGenerator(new StrongUuidGenerator());
+        configuration.setDisableIdmEngine(true);
+        configuration.addConfigurator(plugin);
+        ProcessEngine second = configuration.buildProcessEngine();
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> !plugin.runtime().consumers().isEmpty()
+                            && plugin.runtime().pausedChannels().size() == 1);
+            app.getBean(ServiceProvider.class).complete("A-5001", 5);
+            InboxFilter held = InboxFilter.UNFINISHED.withCorrelationKey("A-5001");
+            await().atMost(PATIENCE)
+                    .during(Duration.ofSeconds(2))
+                    .until(() ->
+                            inbox().find(held, 0, 1).messages().stream().anyMatch(message -> message.attempts() == 0));
+            press("Resume auftragRueckmeldungen");
+            confirm("finished");
+            isInvoicedOnce("A-5001");
+            await().until(() -> plugin.runtime().pausedChannels().isEmpty());
+        } finally {
+            second.close();
+        }
+        browser.click(By.linkText("Audit trail"));
+        browser.textWith("resumed.*finished.*paused.*maintenance");
+        browser.picture("console-audit", 500);
+    }
+
+    @Test
+    @Order(10)
+    void aStuckDeliveryIsShown() throws IOException {
+        CountDownLatch service = new CountDownLatch(1);
+        app.getBeanFactory()
+                .registerSingleton("slow", (JavaDelegate) execution -> Uninterruptibles.awaitUninterruptibly(service));
+        String model = new ClassPathResource("processes/auftrag-ausfuehrung.bpmn20.xml")
+                .getContentAsString(StandardCharsets.UTF_8)
+                .replace("auftrag-ausfuehrung", "slow")
+                .replace("flowable:async=\"true\"", "")
+                .replace("${rechnungStellen}", "${slow}");
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("slow.bpmn20.xml", model)
+                .deploy();
+        try {
+            app.getBean(RuntimeService.class)
+                    .startProcessInstanceByKey("slow", Map.of("auftragId", "S-1", "positionen", 1));
+            healthWarns("stuck deliveries: 1");
+            search("S-1");
+            browser.textWith("Delivery of S-1 has been stuck at rechnungStellen.*Timeline");
+            browser.picture("console-stuck", 700);
+        } finally {
+            service.countDown();
+        }
+    }
+
+    @Test
+    @Order(11)
+    void aReaderCannotWrite() throws IOException {
+        long row = parked(Reason.NO_MATCH).id();
+        // Another host name, so that the browser does not reuse the operator's session.
+        String asReader = page.replace("erika:", "erika-reader:").replace("127.0.0.1", "localhost");
+        for (String view : List.of("", "#/" + row)) {
+            browser.open(asReader + view);
+            browser.textWith("read-only.*NO_MATCH.*" + (view.isEmpty() ? "Connected" : "Timeline"));
+            assertThat(browser.run("return document.querySelectorAll('main .actions button').length"))
+                    .isEqualTo(0L);
+        }
+        for (String path : List.of(
+                "/" + row + "/discard",
+                "/discard",
+                "/messages/" + row + "/edit",
+                "/channels/auftragRueckmeldungen/pause",
+                "/sends/1/retry")) {
+            assertThat(browser.run("return import('./api.js').then(api => api.post('" + path
+                            + "', {why: 'x'})).catch(error => error.message)"))
+                    .asString()
+                    .contains("write-roles");
+        }
+        assertThat(inbox().get(row).orElseThrow().state()).isEqualTo(MessageState.PARKED);
     }
 
     /** As axe sees it, wide and narrow, light and dark. */

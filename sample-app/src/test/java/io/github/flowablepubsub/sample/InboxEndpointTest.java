@@ -30,10 +30,13 @@ import org.flowable.eventregistry.api.EventRepositoryService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -77,8 +80,11 @@ class InboxEndpointTest {
                         "flowable.pubsub.policy.buffer.time-to-live", "0s",
                         "flowable.pubsub.emulator-host", server.endpoint()))
                 .run(Stream.concat(
-                                Stream.of("--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID()
-                                        + ";DB_CLOSE_DELAY=-1"),
+                                Stream.of(
+                                        "--flowable.pubsub.admin.read-roles=",
+                                        "--flowable.pubsub.admin.write-roles=",
+                                        "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID()
+                                                + ";DB_CLOSE_DELAY=-1"),
                                 Stream.of(more))
                         .toArray(String[]::new));
         app.getBean(EventRepositoryService.class)
@@ -151,7 +157,7 @@ class InboxEndpointTest {
             assertThat(ok(app, "/groups", null))
                     .contains("\"reason\":\"NO_MATCH\"", "\"messages\":4", "\"complete\":true");
             assertThat(ok(app, "/" + first.id(), null))
-                    .contains("\"explanation\":[", "It needs a human")
+                    .contains("\"explanation\":[", "It stays parked until you retry")
                     .doesNotContain(SECRET);
 
             assertThat(http(app, "/" + first.id() + "/retry", "{\"actor\": \"erika\", \"attempts\": 7}"))
@@ -177,12 +183,12 @@ class InboxEndpointTest {
         }
     }
 
-    /** The commands of {@code docs/a-message-hangs.md}, one after the other. */
+    /** The commands of {@code docs/operations.md}, one after the other. */
     @Test
-    void theCommandsOfThePageForAMessageThatHangs() throws IOException {
+    void theCommandsOfTheManual() throws IOException {
         Pattern command = Pattern.compile(
                 "^curl -u erika (?:-H 'Content-Type: application/json' -d '([^']*)' )?'?http://localhost:8080/actuator/pubsubinbox([^'\\s]*)'?$");
-        List<String> lines = Files.readAllLines(Path.of("../docs/a-message-hangs.md")).stream()
+        List<String> lines = Files.readAllLines(Path.of("../docs/operations.md")).stream()
                 .filter(line -> line.startsWith("curl"))
                 .toList();
         assertThat(lines).hasSize(7);
@@ -343,6 +349,24 @@ class InboxEndpointTest {
             await().untilAsserted(() -> assertThat(ok(app, "/channels", null))
                     .contains("\"channel\":\"c\",\"state\":\"RUNNING\"", "\"relay\":true", "\"stored\":1"));
             assertThat(ok(app, "/day", null)).contains("\"state\":\"PARKED\",\"messages\":1");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void withoutRolesEditAndPauseAreRefused_andStartUpWarns(CapturedOutput output) {
+        try (ConfigurableApplicationContext app = run(EXPOSED)) {
+            assertThat(output).contains("Set flowable.pubsub.admin.read-roles");
+            for (String path :
+                    List.of("/messages/1/edit", "/messages/1/preview", "/channels/any/pause", "/channels/any/resume")) {
+                HttpResponse<String> response = http(app, path, "{\"actor\": \"erika\", \"why\": \"test\"}");
+                assertThat(response.statusCode()).as(path).isEqualTo(403);
+                assertThat(response.body()).contains("write-roles");
+            }
+            for (String path :
+                    List.of("/orders/search", "/orders/all", "/instances/waiting?limit=0", "/messages/timeline?q=x")) {
+                assertThat(http(app, path, null).statusCode()).as(path).isEqualTo(400);
+            }
         }
     }
 }

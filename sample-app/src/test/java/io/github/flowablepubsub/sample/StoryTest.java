@@ -38,8 +38,9 @@ class StoryTest {
     void endsWellOnEmbeddedDefaults(CapturedOutput output) throws IOException, InterruptedException {
         ConfigurableApplicationContext context = SampleApplication.builder().run(h2("defaults"));
         assertThat(output)
-                .contains("All 10 messages and 8 orders ended as they should")
+                .contains("All 10 messages and 9 orders ended as they should")
                 .contains(outputInTheReadme())
+                .contains("Order A-3001 is overdue at wartenAufAbschluss")
                 .containsPattern("A-2001 +ended +invoiced once +40000 ")
                 .contains("The app stays up for a look")
                 .doesNotContain("[log] ERROR");
@@ -55,7 +56,7 @@ class StoryTest {
         ConfigurableApplicationContext context =
                 SampleApplication.builder().run(h2("ambiguous"), "--sample.leave-ambiguous=true", "--sample.exit=true");
         assertThat(output)
-                .contains("All 11 messages and 9 orders ended as they should")
+                .contains("All 11 messages and 10 orders ended as they should")
                 .contains("Order A-1007 is open: 2 tokens wait");
         assertThat(invoices(context)).isEqualTo(7);
         assertThat(SpringApplication.exit(context)).isZero();
@@ -78,7 +79,7 @@ class StoryTest {
                 assertThat(SpringApplication.exit(context)).isZero();
             }
             assertThat(output)
-                    .contains("All 11 messages and 8 orders ended as they should", "the same text is published again")
+                    .contains("All 11 messages and 9 orders ended as they should", "the same text is published again")
                     .doesNotContain("The app stays up", "[log] ERROR");
         }
     }
