@@ -168,7 +168,7 @@ public record ChannelConfig(
     /** How a channel reaches Pub/Sub, where the app's own connection is not the right one. */
     public record ConnectionSettings(
             @Property(value = "Regional or private endpoint of Pub/Sub.", text = ENDPOINT) @Nullable String endpoint,
-            @Property("Bean with the credentials: a CredentialsProvider.") @Nullable
+            @Property("Bean with the credentials: a CredentialsProvider or Credentials.") @Nullable
                     String credentialsDelegateExpression) {}
 
     /** How messages are pulled. */
@@ -176,7 +176,7 @@ public record ChannelConfig(
             @Property(value = "Streams of each subscription on each node.", min = "1", max = "32")
                     int parallelPullCount,
             @Property(
-                            value = "Messages that a stream may have pulled and not yet acked.",
+                            value = "Outstanding messages of a subscription on each node, shared by its streams.",
                             min = "1",
                             max = "2147483647")
                     long maxOutstandingMessages,

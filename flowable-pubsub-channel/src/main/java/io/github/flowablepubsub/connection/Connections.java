@@ -1,29 +1,58 @@
 package io.github.flowablepubsub.connection;
 
-import com.google.api.gax.core.CredentialsProvider;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConnectionSettings;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The app's connection to Pub/Sub, and those of channels that name an endpoint or credentials.
- *
- * @param beans among them are the credentials that channels name
- */
-public record Connections(PubSubConnection app, DelegateExpressions beans) {
+/** The connection of each channel to Pub/Sub. With an emulator, all channels use that. Thread safe. */
+@Internal
+public final class Connections {
 
-    /** The connection of a channel. With an emulator all channels talk to that. */
-    public PubSubConnection of(String channelKey, @Nullable ConnectionSettings settings) {
-        if (settings == null || app.emulatorHost() != null) {
+    private final PubSubConnection app;
+    private final @Nullable String subscriberEndpoint;
+    private final @Nullable String publisherEndpoint;
+    private final ChannelCredentials credentials;
+    private final AutoCreate autoCreate;
+    private final DelegateExpressions beans;
+
+    public Connections(ConnectionSetup setup, DelegateExpressions beans) {
+        this.app = setup.app();
+        this.subscriberEndpoint = setup.subscriberEndpoint();
+        this.publisherEndpoint = setup.publisherEndpoint();
+        this.credentials = new ChannelCredentials(app.credentials(), setup.defaultCredentials(), beans);
+        this.autoCreate = new AutoCreate(app, setup.autoCreate(), setup.autoCreateTopics());
+        this.beans = beans;
+    }
+
+    public DelegateExpressions beans() {
+        return beans;
+    }
+
+    public AutoCreate autoCreate() {
+        return autoCreate;
+    }
+
+    /** May change when another channel is deployed, see {@link DefaultCredentials}. */
+    public PubSubConnection inbound(String channelKey, @Nullable ConnectionSettings settings) {
+        return of(channelKey, settings, subscriberEndpoint);
+    }
+
+    /** May change when another channel is deployed, see {@link DefaultCredentials}. */
+    public PubSubConnection outbound(String channelKey, @Nullable ConnectionSettings settings) {
+        return of(channelKey, settings, publisherEndpoint);
+    }
+
+    private PubSubConnection of(
+            String channelKey, @Nullable ConnectionSettings settings, @Nullable String ofDirection) {
+        if (app.emulatorHost() != null) {
             return app;
         }
-        String credentials = settings.credentialsDelegateExpression();
-        return new PubSubConnection(
-                app.projectId(),
-                null,
-                settings.endpoint() == null ? app.endpoint() : settings.endpoint(),
-                credentials == null
-                        ? app.credentials()
-                        : beans.find(channelKey, credentials, CredentialsProvider.class));
+        String endpoint = ofDirection == null ? app.endpoint() : ofDirection;
+        if (settings != null && settings.endpoint() != null) {
+            endpoint = settings.endpoint();
+        }
+        String expression = settings == null ? null : settings.credentialsDelegateExpression();
+        return new PubSubConnection(app.projectId(), null, endpoint, credentials.of(channelKey, expression));
     }
 }

@@ -47,9 +47,12 @@ public record PubSubConnection(
     private static final int MAX_INBOUND_METADATA_BYTES = 4 * 1024 * 1024;
     private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
 
-    /** A blank emulator host is none. */
+    /** An emulator host that is blank, or {@code false} as in Spring Cloud GCP, is none. */
     public PubSubConnection {
-        emulatorHost = emulatorHost == null || emulatorHost.isBlank() ? null : emulatorHost;
+        if (emulatorHost != null
+                && (emulatorHost.isBlank() || emulatorHost.strip().equalsIgnoreCase("false"))) {
+            emulatorHost = null;
+        }
     }
 
     /** Of {@code GOOGLE_CLOUD_PROJECT} and {@code PUBSUB_EMULATOR_HOST}, as Google's own tools read them. */

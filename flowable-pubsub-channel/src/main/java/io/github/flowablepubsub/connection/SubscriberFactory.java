@@ -12,6 +12,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,8 +60,12 @@ public final class SubscriberFactory {
                 .setSystemExecutorProvider(FixedExecutorProvider.create(background))
                 .setExecutorProvider(FixedExecutorProvider.create(
                         ownThreads == 0 ? callbacks : executor("pubsub-deliver-%d", ownThreads)));
+        List<ClientInterceptor> all = new ArrayList<>(interceptors);
+        if (connection.emulatorHost() != null) {
+            all.add(new EmulatorKeepAlive(background)); // next to the client: the others see real responses only
+        }
         SharedTransport transport = reserve(connection, settings.parallelPullCount());
-        ManagedChannel lease = transport.lease(settings.parallelPullCount(), interceptors);
+        ManagedChannel lease = transport.lease(settings.parallelPullCount(), all);
         try {
             Subscriber subscriber = builder.setChannelProvider(
                             FixedTransportChannelProvider.create(GrpcTransportChannel.create(lease)))

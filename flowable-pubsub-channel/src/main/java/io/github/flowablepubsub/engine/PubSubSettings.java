@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.engine;
 
 import io.github.flowablepubsub.channel.SystemPlaceholders;
+import io.github.flowablepubsub.connection.ConnectionSetup;
+import io.github.flowablepubsub.connection.DefaultCredentials;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.events.InboxListener;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PubSubSettings extends DeprecatedSettings {
 
-    PubSubConnection connection = PubSubConnection.fromEnvironment();
+    ConnectionSetup connection = ConnectionSetup.fromEnvironment();
     boolean autoStart = true;
     Duration stopTimeout = Duration.ofSeconds(10);
     boolean subscriberEnabled = true;
@@ -53,7 +55,31 @@ public final class PubSubSettings extends DeprecatedSettings {
 
     /** How to reach Pub/Sub; by default as the environment says, see {@link PubSubConnection#fromEnvironment()}. */
     public PubSubSettings setConnection(PubSubConnection connection) {
-        this.connection = connection;
+        this.connection = this.connection.withApp(connection);
+        return this;
+    }
+
+    /** Separate {@code host:port} endpoints for pulling and for publishing; null for that of the connection. */
+    public PubSubSettings setEndpoints(@Nullable String subscriber, @Nullable String publisher) {
+        connection = connection.withEndpoints(subscriber, publisher);
+        return this;
+    }
+
+    /** How the credentials of channels that name none are chosen; by default they are those of the connection. */
+    public PubSubSettings setDefaultCredentials(DefaultCredentials defaultCredentials) {
+        connection = connection.withDefaultCredentials(defaultCredentials);
+        return this;
+    }
+
+    /** Whether the topics and subscriptions that channels name are created if they are missing; in an emulator only. */
+    public PubSubSettings setAutoCreate(boolean autoCreate) {
+        connection = connection.withAutoCreate(autoCreate);
+        return this;
+    }
+
+    /** The topic of each created subscription, by its short name; by default that name without {@code -sub} or {@code -subscription}. */
+    public PubSubSettings setAutoCreateTopics(Map<String, String> topics) {
+        connection = connection.withAutoCreateTopics(topics);
         return this;
     }
 

@@ -2,11 +2,16 @@ package io.github.flowablepubsub.publisher;
 
 import com.google.api.gax.grpc.GrpcCallContext;
 import com.google.api.gax.retrying.RetrySettings;
+import com.google.api.gax.rpc.NotFoundException;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
+import com.google.common.collect.Comparators;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
+import io.github.flowablepubsub.connection.Advice;
+import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.grpc.Status;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
@@ -29,6 +34,9 @@ public final class PubSubPublisher {
 
     private static final Logger log = LoggerFactory.getLogger(PubSubPublisher.class);
 
+    /** As in Google's own publisher: a lost request is retried early, and a slow one gets more time with each attempt. */
+    private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
+
     /** One for all topics that are reached in the same way, made with the first message. */
     private final Map<PubSubConnection, TopicAdminClient> clients = new ConcurrentHashMap<>();
 
@@ -38,7 +46,21 @@ public final class PubSubPublisher {
     /**
      * @throws FlowableException when Pub/Sub has not confirmed the message in time; it may have it all the same
      */
-    void publish(PubSubConnection connection, OutboundChannelConfig channel, PubsubMessage message) {
+    void publish(Connections connections, OutboundChannelConfig channel, PubsubMessage message) {
+        PubSubConnection connection = connections.outbound(channel.key(), channel.connection());
+        try {
+            send(connection, channel, message);
+        } catch (FlowableException e) {
+            // An emulator forgets its topics when it restarts.
+            if (!(e.getCause() instanceof NotFoundException)
+                    || !connections.autoCreate().topic(channel.topic())) {
+                throw e;
+            }
+            send(connection, channel, message);
+        }
+    }
+
+    private void send(PubSubConnection connection, OutboundChannelConfig channel, PubsubMessage message) {
         String topic = connection.fullTopicName(channel.topic());
         PublishRequest request =
                 PublishRequest.newBuilder().setTopic(topic).addMessages(message).build();
@@ -61,10 +83,17 @@ public final class PubSubPublisher {
         } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new FlowableException(
-                    "Channel " + channel.key() + " can't publish to " + topic + ": " + cause.getMessage()
-                            + ". See whether the topic exists, and this app has the role roles/pubsub.publisher on it",
+                    "Channel " + channel.key() + " can't publish to " + topic + ": " + cause.getMessage() + "; "
+                            + advice(e),
                     cause);
         }
+    }
+
+    private static String advice(Exception failure) {
+        if (failure instanceof UncheckedIOException) {
+            return Advice.CREDENTIALS; // creating a client reads nothing else
+        }
+        return failure instanceof TimeoutException ? Advice.NETWORK : Advice.forPublish(Status.fromThrowable(failure));
     }
 
     /** What the network and the service give as passing failures is tried again within the timeout. */
@@ -73,7 +102,8 @@ public final class PubSubPublisher {
                 .setInitialRetryDelayDuration(Duration.ofMillis(100))
                 .setRetryDelayMultiplier(2)
                 .setMaxRetryDelayDuration(Duration.ofSeconds(5))
-                .setInitialRpcTimeoutDuration(timeout)
+                .setInitialRpcTimeoutDuration(Comparators.min(FIRST_ATTEMPT, timeout))
+                .setRpcTimeoutMultiplier(4)
                 .setMaxRpcTimeoutDuration(timeout)
                 .setTotalTimeoutDuration(timeout)
                 .build();

@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.publisher;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.AttributeRules;
@@ -8,7 +7,6 @@ import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.channel.OutboundChannelConfig.OrderingKey;
 import io.github.flowablepubsub.connection.Connections;
-import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.events.Tracing;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -20,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -47,16 +44,13 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
     private final Connections connections;
     private final Tracing tracing;
 
-    /** Not before the first event: the app's beans may not be there yet. */
-    private final Supplier<PubSubConnection> connection;
-
     public PublishingAdapter(
             OutboundChannelConfig channel, PubSubPublisher publisher, Connections connections, Tracing tracing) {
         this.channel = channel;
         this.publisher = publisher;
         this.connections = connections;
         this.tracing = tracing;
-        this.connection = Suppliers.memoize(() -> connections.of(channel.key(), channel.connection()));
+        connections.autoCreate().topic(channel.topic());
     }
 
     @Override
@@ -83,7 +77,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
             if (key != null) {
                 message.setOrderingKey(key.toString());
             }
-            publisher.publish(connection.get(), channel, message.build());
+            publisher.publish(connections, channel, message.build());
         });
     }
 

@@ -7,6 +7,7 @@ import com.google.common.base.Throwables;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.delivery.Workers;
@@ -34,9 +35,6 @@ final class ChannelConsumer {
     private static final Logger log = LoggerFactory.getLogger(ChannelConsumer.class);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
-
-    /** Between two comparisons with the settings of the subscription: somebody may have fixed them. */
-    private static final Duration CHECK = Duration.ofHours(1);
 
     /** Until the next start, after one that failed. */
     private static final Duration RESTART = Duration.ofSeconds(3);
@@ -75,10 +73,9 @@ final class ChannelConsumer {
     private volatile Instant nextStart = Instant.MIN;
     private @Nullable Instant lastTold;
 
-    /** What of the subscription's settings does not fit the channel. */
-    private volatile List<String> findings = List.of();
-
-    private volatile Instant nextCheck = Instant.MAX;
+    private final SubscriptionCheck check;
+    /** Of the current subscriber. */
+    private volatile @Nullable PubSubConnection connection;
 
     ChannelConsumer(
             RegisteredChannel channel,
@@ -93,9 +90,11 @@ final class ChannelConsumer {
         this.subscription = subscription;
         this.intake = intake;
         this.shared = shared;
+        this.check = new SubscriptionCheck(subscription, shared.connections());
     }
 
     void start() {
+        shared.connections().autoCreate().subscription(subscription);
         looks = shared.scheduler()
                 .scheduleWithFixedDelay(Workers.surviving(this::look), 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
         check(channel);
@@ -103,17 +102,12 @@ final class ChannelConsumer {
 
     /** Compares the channel as it is deployed now with the settings of the subscription, on a thread of its own. */
     void check(RegisteredChannel current) {
-        nextCheck = Instant.now().plus(CHECK);
-        Thread thread = new Thread(
-                () -> findings = SubscriptionCheck.check(current, subscription, shared.connections(), findings),
-                "pubsub-check-" + channel.id().key());
-        thread.setDaemon(true);
-        thread.start();
+        check.start(current);
     }
 
     private void look() {
         try {
-            if (Instant.now().isAfter(nextCheck)) {
+            if (check.isDue()) {
                 check(shared.channels().find(channel.id()).orElse(channel));
             }
             Subscriber current = subscriber;
@@ -131,6 +125,8 @@ final class ChannelConsumer {
                 }
             } else if (current.state() == ApiService.State.FAILED) {
                 throw current.failureCause();
+            } else if (!connection().equals(connection)) {
+                restart("its credentials have changed");
             } else {
                 follow(streams);
             }
@@ -152,10 +148,11 @@ final class ChannelConsumer {
         PullStreams mine = new PullStreams(subscription);
         streams = mine;
         intake.resume(() -> restart("the database takes no messages"));
+        PubSubConnection chosen = connection();
+        connection = chosen;
         SubscriberFactory.Built built = shared.subscribers()
                 .build(
-                        shared.connections()
-                                .of(channel.id().key(), channel.config().connection()),
+                        chosen,
                         subscription,
                         channel.config().consumer(),
                         List.of(mine, flow),
@@ -164,6 +161,15 @@ final class ChannelConsumer {
         subscriber = built.subscriber();
         retireConnection = built.retireConnection();
         var unused = built.subscriber().startAsync();
+    }
+
+    private PubSubConnection connection() {
+        return shared.connections().inbound(channel.id().key(), channel.config().connection());
+    }
+
+    /** An old emulator goes on sending messages to a stream that was closed. */
+    private boolean canRenew(PullStreams current) {
+        return current.answersPings() || connection().emulatorHost() == null;
     }
 
     private int deliveryThreads() {
@@ -225,17 +231,21 @@ final class ChannelConsumer {
             restart(dead);
         } else if (hangs()) {
             String error =
-                    inHand + " messages in hand are neither stored nor given back. The database, or a bean that the"
+                    inHand + " outstanding messages are neither stored nor nacked. The database, or a bean that the"
                             + " channel names, does not return. Look at thread pubsub-store-"
                             + channel.id().key();
             become(State.CONNECTING, progress, error);
         } else if (current.areServed()) {
-            become(State.RUNNING, Instant.now(), null);
+            become(State.RUNNING, Instant.now(), check.fatalFinding());
             // A subscriber with messages in hand may be at the limit of its flow control, and silent for that.
-            if (!shared.maxSilence().isZero() && inHand.get() == 0) {
+            if (!shared.maxSilence().isZero() && inHand.get() == 0 && canRenew(current)) {
                 current.renewSilent(shared.maxSilence());
             }
         } else {
+            if (current.takeNotFound()) {
+                // An emulator forgets everything when it restarts.
+                shared.connections().autoCreate().subscription(subscription);
+            }
             String trouble = current.trouble();
             if (trouble != null) {
                 become(State.CONNECTING, current.lastServed(), trouble);
@@ -270,7 +280,7 @@ final class ChannelConsumer {
             }
             lastTold = Instant.now();
             log.warn(
-                    "Channel {} consumes nothing from {} since {}, and goes on trying: {}",
+                    "Channel {} consumes nothing from {} since {}, and keeps retrying: {}",
                     channel.id(),
                     subscription,
                     condition.since(),
@@ -318,6 +328,6 @@ final class ChannelConsumer {
                 intake.stored.get(),
                 intake.duplicates.get(),
                 intake.nacked.get(),
-                findings);
+                check.findings());
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param stored messages stored since this node started; with {@code afterCorrelation} those that were correlated
  * @param duplicates redeliveries acked since this node started
  * @param nacked messages given back since this node started
- * @param findings what of the subscription's settings does not fit the channel, and how to fix it; empty also when this app may not
- *     read them
+ * @param findings what of the subscription's settings does not fit the channel, and how to fix it; one that starts with "not checked" when they
+ *     can't be read
  */
 public record ConsumerStatus(
         ChannelId channel,

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.base.Throwables;
 import com.google.pubsub.v1.StreamingPullResponse;
+import io.github.flowablepubsub.connection.Advice;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,16 @@ final class PullStreams implements ClientInterceptor {
     /** The library waits up to 10 seconds before it opens a new stream: what is over by then is no trouble. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
+    private static final Set<Status.Code> REFUSALS = Set.of(
+            Status.Code.NOT_FOUND,
+            Status.Code.PERMISSION_DENIED,
+            Status.Code.UNAUTHENTICATED,
+            Status.Code.INVALID_ARGUMENT,
+            Status.Code.FAILED_PRECONDITION,
+            Status.Code.UNIMPLEMENTED);
+
+    private final AtomicBoolean notFound = new AtomicBoolean();
+    private volatile boolean answersPings;
     private final Set<Stream<?, ?>> open = ConcurrentHashMap.newKeySet();
     private volatile String endpoint = "Pub/Sub";
     private volatile Instant lastServed = Instant.now();
@@ -79,18 +91,24 @@ final class PullStreams implements ClientInterceptor {
     @Nullable
     String trouble() {
         Status end = lastEnd;
-        String advice =
-                switch (end == null ? Status.Code.UNKNOWN : end.getCode()) {
-                    case NOT_FOUND -> "create the subscription";
-                    case PERMISSION_DENIED, UNAUTHENTICATED -> "give this app the role roles/pubsub.subscriber on it";
-                    case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED -> "see the channel and the subscription";
-                    default -> null;
-                };
-        if (advice == null && lastServed.plus(PATIENCE).isAfter(Instant.now())) {
+        boolean refused = end != null && REFUSALS.contains(end.getCode());
+        if (!refused && lastServed.plus(PATIENCE).isAfter(Instant.now())) {
             return null;
         }
-        return (end == null ? "no answer from " + endpoint : text(end) + " (" + endpoint + ")") + "; "
-                + (advice == null ? "see whether this app can reach it" : advice);
+        if (end == null) {
+            return "no answer from " + endpoint + "; " + Advice.NETWORK;
+        }
+        return text(end) + " (" + endpoint + "); " + Advice.forPull(end);
+    }
+
+    /** Whether a stream has ended with NOT_FOUND since the last call. */
+    boolean takeNotFound() {
+        return notFound.getAndSet(false);
+    }
+
+    /** Whether the server has answered a keep-alive ping. */
+    boolean answersPings() {
+        return answersPings;
     }
 
     private static String text(Status status) {
@@ -161,6 +179,8 @@ final class PullStreams implements ClientInterceptor {
                 probe.heard();
                 if (((StreamingPullResponse) message).getReceivedMessagesCount() > 0) {
                     lastMessage = Instant.now();
+                } else {
+                    answersPings = true;
                 }
                 super.onMessage(message);
             }
@@ -176,6 +196,7 @@ final class PullStreams implements ClientInterceptor {
                     super.onClose(status, trailers);
                 } else {
                     lastEnd = status;
+                    notFound.set(status.getCode() == Status.Code.NOT_FOUND);
                     super.onClose(Status.ABORTED.withDescription(text(status)), trailers);
                 }
             }

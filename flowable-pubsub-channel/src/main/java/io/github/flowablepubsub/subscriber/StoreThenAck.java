@@ -194,7 +194,7 @@ final class StoreThenAck extends MessageIntake {
             left = batch.stream().filter(received -> !received.answered().get()).toList();
             if (stopping || System.nanoTime() > deadline) {
                 log.warn(
-                        "Channel {} can't store messages now; {} in hand are nacked, Pub/Sub keeps them",
+                        "Channel {} can't store messages now; {} outstanding messages are nacked, Pub/Sub keeps them",
                         channel,
                         left.size() + incoming.size());
                 givingBack = true;

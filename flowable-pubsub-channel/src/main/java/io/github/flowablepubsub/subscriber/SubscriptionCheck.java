@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.api.gax.rpc.ApiException;
+import com.google.api.gax.rpc.PermissionDeniedException;
 import com.google.cloud.pubsub.v1.SubscriptionAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.iam.v1.GetIamPolicyRequest;
@@ -11,16 +12,21 @@ import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a channel with the settings of its subscription. Each finding says what does not fit, and how to fix it. What this app may
- * not read is not checked, and nothing depends on it.
+ * Compares a channel with the settings of its subscription. Each finding says what does not fit, and how to fix it. Consuming does not
+ * depend on it. Thread safe.
  */
 final class SubscriptionCheck {
 
@@ -31,34 +37,110 @@ final class SubscriptionCheck {
 
     private static final String PUBSUB = "@gcp-sa-pubsub.iam.gserviceaccount.com";
 
-    private SubscriptionCheck() {}
+    private static final Duration INTERVAL = Duration.ofMinutes(10);
+    /** After a check that failed, or found that nothing can arrive. */
+    private static final Duration RETRY = Duration.ofMinutes(1);
 
-    /** Reads the settings, which may take some seconds, and logs what it finds and has not found before. */
-    static List<String> check(RegisteredChannel channel, String name, Connections connections, List<String> before) {
+    private final String name;
+    private final Connections connections;
+    private final AtomicBoolean rolesReported = new AtomicBoolean();
+    private volatile List<String> findings = List.of();
+    private volatile @Nullable String fatalFinding;
+    private volatile Instant next = Instant.MAX;
+
+    SubscriptionCheck(String name, Connections connections) {
+        this.name = name;
+        this.connections = connections;
+    }
+
+    boolean isDue() {
+        return Instant.now().isAfter(next);
+    }
+
+    /** Why no new message can ever arrive, though pulling may succeed. */
+    @Nullable
+    String fatalFinding() {
+        return fatalFinding;
+    }
+
+    /** Reads the settings on a thread of its own, and logs new findings. */
+    void start(RegisteredChannel channel) {
+        next = Instant.now().plus(INTERVAL);
+        Thread thread =
+                new Thread(() -> run(channel), "pubsub-check-" + channel.id().key());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private synchronized void run(RegisteredChannel channel) {
         try {
-            PubSubConnection connection =
-                    connections.of(channel.id().key(), channel.config().connection());
-            try (SubscriptionAdminClient client = connection.subscriptions()) {
-                Subscription subscription = client.getSubscription(name);
-                List<String> findings = findings(channel.config(), subscription);
-                if (subscription.hasDeadLetterPolicy()) {
-                    findings.addAll(missingRoles(subscription, client, connection));
-                }
-                findings.stream()
-                        .filter(finding -> !before.contains(finding))
-                        .forEach(finding ->
-                                log.warn("Subscription {} does not fit channel {}: {}", name, channel.id(), finding));
-                return List.copyOf(findings);
+            compare(channel);
+            if (fatalFinding != null) {
+                next = Instant.now().plus(RETRY);
             }
+        } catch (PermissionDeniedException e) {
+            String finding =
+                    "not checked: this app may not read the subscription's settings. Allow it: gcloud pubsub subscriptions add-iam-policy-binding "
+                            + name + " --member=serviceAccount:APP --role=roles/pubsub.viewer";
+            if (!findings.contains(finding)) {
+                log.warn("Subscription {} of channel {} is {}", name, channel.id(), finding);
+            }
+            fatalFinding = null;
+            findings = List.of(finding);
         } catch (IOException | RuntimeException | Error e) {
+            // The consumer fails in the same way, and logs it.
             log.debug("Can't read the settings of subscription {} (channel {})", name, channel.id(), e);
-            return before;
+            next = Instant.now().plus(RETRY);
+            if (findings.isEmpty()) {
+                findings = List.of("not checked: reading the subscription's settings failed with "
+                        + Status.fromThrowable(e).getCode() + ", and is retried every minute");
+            }
         }
+    }
+
+    private void compare(RegisteredChannel channel) throws IOException {
+        PubSubConnection connection =
+                connections.inbound(channel.id().key(), channel.config().connection());
+        try (SubscriptionAdminClient client = connection.subscriptions()) {
+            Subscription subscription = client.getSubscription(name);
+            List<String> found = findings(channel.config(), subscription);
+            if (subscription.hasDeadLetterPolicy()) {
+                found.addAll(missingRoles(subscription, client, connection));
+            }
+            found.stream()
+                    .filter(finding -> !findings.contains(finding))
+                    .forEach(finding ->
+                            log.warn("Subscription {} does not fit channel {}: {}", name, channel.id(), finding));
+            fatalFinding = whyNothingArrives(subscription);
+            findings = List.copyOf(found);
+        }
+    }
+
+    private static @Nullable String whyNothingArrives(Subscription subscription) {
+        if (subscription.getDetached()) {
+            return "it is detached from its topic, which can't be undone. Create a new subscription";
+        }
+        if (subscription.getTopic().equals("_deleted-topic_")) {
+            return "its topic was deleted, so no new message can arrive, even from a new topic of the same name. Create the topic, then a new subscription";
+        }
+        if (!subscription.getPushConfig().getPushEndpoint().isEmpty()) {
+            return "it is a push subscription, and the channel pulls. Create a pull subscription on the same topic";
+        }
+        if (!subscription.getBigqueryConfig().getTable().isEmpty()
+                || !subscription.getCloudStorageConfig().getBucket().isEmpty()) {
+            return "it is an export subscription for BigQuery or Cloud Storage. Create a pull subscription on the same topic";
+        }
+        return null;
+    }
+
+    List<String> findings() {
+        return findings;
     }
 
     static List<String> findings(ChannelConfig channel, Subscription subscription) {
         String update = "gcloud pubsub subscriptions update " + subscription.getName() + " ";
         List<String> findings = new ArrayList<>();
+        Optional.ofNullable(whyNothingArrives(subscription)).ifPresent(findings::add);
         boolean direct = channel.policy().ack() == Ack.AFTER_CORRELATION;
         if (direct && !subscription.hasRetryPolicy()) {
             findings.add(
@@ -79,9 +161,16 @@ final class SubscriptionCheck {
                     + ", so a redelivery after that is taken for a new message. Set the window to " + retention
                     + " in the channel file");
         }
+        Duration ofTopic = Duration.ofSeconds(
+                subscription.getTopicMessageRetentionDuration().getSeconds());
+        if (window.compareTo(ofTopic) < 0 && retention.compareTo(ofTopic) < 0) {
+            findings.add("its topic retains messages for " + ofTopic + " and policy.deduplication.window is " + window
+                    + ", so a seek can replay messages that are taken for new ones. Set the window to " + ofTopic
+                    + " in the channel file");
+        }
         if (channel.policy().order().equals("orderingKey") && !subscription.getEnableMessageOrdering()) {
             findings.add(
-                    "policy.order is orderingKey, but the subscription does not keep the order. That can't be changed:"
+                    "policy.order is orderingKey, but the subscription does not preserve ordering. That can't be changed:"
                             + " create another one with --enable-message-ordering");
         }
         if (subscription.getEnableExactlyOnceDelivery()) {
@@ -98,7 +187,7 @@ final class SubscriptionCheck {
     }
 
     /** Pub/Sub itself needs two roles to move a message to the dead-letter topic; without them it goes on delivering it. */
-    private static List<String> missingRoles(
+    private List<String> missingRoles(
             Subscription subscription, SubscriptionAdminClient client, PubSubConnection connection) throws IOException {
         String topic = subscription.getDeadLetterPolicy().getDeadLetterTopic();
         String member = " --member=serviceAccount:service-PROJECT_NUMBER" + PUBSUB + " --role=";
@@ -114,6 +203,13 @@ final class SubscriptionCheck {
                                 + " Allow it: gcloud pubsub subscriptions add-iam-policy-binding "
                                 + subscription.getName() + member
                                 + "roles/pubsub.subscriber");
+            }
+        } catch (PermissionDeniedException e) {
+            // No finding: an app with the recommended roles may not read IAM policies.
+            if (rolesReported.compareAndSet(false, true)) {
+                log.info(
+                        "The dead-letter permissions of subscription {} are not checked: that needs roles/iam.securityReviewer",
+                        name);
             }
         } catch (ApiException e) {
             log.debug("Can't read who may use {} and {}", topic, subscription.getName(), e);

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 
 /** One node: a plain process engine with the plugin. */
@@ -53,10 +55,19 @@ public final class Node implements AutoCloseable {
     }
 
     public EventRepositoryService events() {
+        return registry().getEventRepositoryService();
+    }
+
+    /** Sends an event through an outbound channel, without a process. */
+    public void send(String channelKey, EventInstance event) {
+        registry().getEventRegistry().sendEventOutbound(event, List.of(events().getChannelModelByKey(channelKey)));
+    }
+
+    private EventRegistryEngineConfiguration registry() {
         Object registry = engine.getProcessEngineConfiguration()
                 .getEngineConfigurations()
                 .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
-        return ((EventRegistryEngineConfiguration) Objects.requireNonNull(registry)).getEventRepositoryService();
+        return (EventRegistryEngineConfiguration) Objects.requireNonNull(registry);
     }
 
     /** Deploys an inline channel, event and the like. */

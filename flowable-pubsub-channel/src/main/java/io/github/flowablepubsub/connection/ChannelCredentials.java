@@ -1,0 +1,138 @@
+package io.github.flowablepubsub.connection;
+
+import com.google.api.gax.core.CredentialsProvider;
+import com.google.auth.Credentials;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
+import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import org.flowable.eventregistry.model.ChannelModel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Chooses the identity of each channel. A bean that one channel names never becomes the default of others. Thread safe. */
+final class ChannelCredentials {
+
+    private static final Logger log = LoggerFactory.getLogger(ChannelCredentials.class);
+
+    /** @param provider null for the application default credentials */
+    private record Choice(@Nullable CredentialsProvider provider, String source, boolean doubtful) {}
+
+    private final @Nullable CredentialsProvider app;
+    private final DefaultCredentials defaults;
+    private final DelegateExpressions beans;
+    private final Map<String, CredentialsProvider> byExpression = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> reservedByExpression = new ConcurrentHashMap<>();
+    private final Map<List<String>, String> logged = new ConcurrentHashMap<>();
+
+    ChannelCredentials(@Nullable CredentialsProvider app, DefaultCredentials defaults, DelegateExpressions beans) {
+        this.app = app;
+        this.defaults = defaults;
+        this.beans = beans;
+    }
+
+    /** Null for the application default credentials. */
+    @Nullable
+    CredentialsProvider of(String channelKey, @Nullable String expression) {
+        Choice choice = expression == null ? byDefault() : new Choice(named(channelKey, expression), expression, false);
+        // By expression too: tenants may have channels with the same key.
+        if (!choice.source().equals(logged.put(List.of(channelKey, String.valueOf(expression)), choice.source()))) {
+            log.atLevel(choice.doubtful() ? Level.WARN : Level.INFO)
+                    .log("Channel {} authenticates with {}", channelKey, choice.source());
+        }
+        return choice.provider();
+    }
+
+    private Choice byDefault() {
+        String fallback = app == null ? "Application Default Credentials" : defaults.source();
+        if (defaults.candidates().isEmpty()) {
+            return new Choice(app, fallback, false);
+        }
+        SortedSet<String> general = generalBeans();
+        if (general.size() == 1) {
+            return new Choice(defaults.candidates().get(general.first()), "bean " + general.first(), false);
+        }
+        String why = general.isEmpty()
+                ? "each CredentialsProvider bean is named by a channel: "
+                        + new TreeSet<>(defaults.candidates().keySet())
+                : "there are several CredentialsProvider beans: " + general;
+        return new Choice(
+                app,
+                fallback + ", because " + why
+                        + ". Set flowable.pubsub.credentials-bean to a bean name, or to none to confirm this",
+                true);
+    }
+
+    /** Flowable caches every deployed channel. A bean stays reserved when its channel is undeployed. */
+    private SortedSet<String> generalBeans() {
+        for (var entry :
+                List.copyOf(beans.registry().getChannelDefinitionCache().getAll())) {
+            ChannelModel channel = entry.getChannelModel();
+            if (file(channel).get("connection") instanceof Map<?, ?> connection
+                    && connection.get("credentialsDelegateExpression") instanceof String expression
+                    && !reservedByExpression.containsKey(expression)) {
+                reservedByExpression.put(expression, candidatesIn(channel.getKey(), expression));
+            }
+        }
+        TreeSet<String> general = new TreeSet<>(defaults.candidates().keySet());
+        reservedByExpression.values().forEach(general::removeAll);
+        return general;
+    }
+
+    /** By name, as in <code>${partner.credentials}</code>, or by identity, as through an alias. */
+    private Set<String> candidatesIn(String channelKey, String expression) {
+        Set<String> names =
+                new HashSet<>(Splitter.onPattern("[^\\p{L}\\w.]+|\\.\\w+").splitToList(expression));
+        names.retainAll(defaults.candidates().keySet());
+        try {
+            names.addAll(Maps.filterValues(defaults.candidates(), named(channelKey, expression)::equals)
+                    .keySet());
+        } catch (RuntimeException e) {
+            log.debug("Can't resolve {}; channel {} reports it when it connects", expression, channelKey, e);
+        }
+        return names;
+    }
+
+    private static Map<String, ?> file(ChannelModel channel) {
+        if (channel instanceof PubSubInboundChannelModel inbound) {
+            return inbound.file();
+        }
+        return channel instanceof PubSubOutboundChannelModel outbound ? outbound.file() : Map.of();
+    }
+
+    /** Resolved once, because connections are shared by the identity of their provider. */
+    private CredentialsProvider named(String channelKey, String expression) {
+        CredentialsProvider known = byExpression.get(expression);
+        if (known != null) {
+            return known;
+        }
+        CredentialsProvider resolved = resolve(channelKey, expression);
+        return Objects.requireNonNullElse(byExpression.putIfAbsent(expression, resolved), resolved);
+    }
+
+    private CredentialsProvider resolve(String channelKey, String expression) {
+        Object bean = beans.find(channelKey, expression, Object.class);
+        if (bean instanceof CredentialsProvider provider) {
+            return provider;
+        }
+        if (bean instanceof Credentials credentials) {
+            // Not a FixedCredentialsProvider, whose hash code changes with each refreshed token.
+            return () -> credentials;
+        }
+        throw new FlowableIllegalArgumentException("Channel " + channelKey + " names " + expression + ", which is a "
+                + bean.getClass().getName()
+                + ". Name a bean of type CredentialsProvider or com.google.auth.Credentials");
+    }
+}
