@@ -1,12 +1,14 @@
 package io.github.flowablepubsub.quickstart;
 
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.PubSubTopic;
+import io.github.flowablepubsub.server.TestInbox;
 import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -18,11 +20,21 @@ class AuftragTest {
     @Autowired
     PubSubServer pubSub;
 
+    @Autowired
+    TestInbox inbox;
+
+    @AfterEach
+    void reset() {
+        inbox.reset();
+    }
+
     @Test
-    void aMessageMovesItsOrder(@Autowired RuntimeService runtime, @Autowired TaskService tasks) {
+    void aMessageTriggersItsOrder(@Autowired RuntimeService runtime, @Autowired TaskService tasks) {
         runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
-        pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4711\"}");
-        await().until(() ->
-                tasks.createTaskQuery().taskDefinitionKey("rechnungStellen").count() == 1);
+        String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4711\"}");
+
+        assertThat(inbox.awaitOutcome(id).state()).isEqualTo("DONE");
+        assertThat(tasks.createTaskQuery().taskDefinitionKey("rechnungStellen").list())
+                .hasSize(1);
     }
 }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveSubscription {
 
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition emptied = lock.newCondition();
     private final MessageQueue queue;
@@ -30,6 +32,7 @@ final class LiveSubscription {
     private volatile Subscription config;
     private @Nullable Status outage;
     private boolean losingAcks;
+    private boolean draining;
 
     LiveSubscription(Subscription config, DeadLetterTopics deadLetterTopics) {
         this.config = config;
@@ -84,7 +87,7 @@ final class LiveSubscription {
     List<Lease> take(Receiver receiver, int deadlineSeconds, int maxMessages, long maxBytes) {
         lock.lock();
         try {
-            if (!receivers.contains(receiver)) {
+            if (draining || !receivers.contains(receiver)) {
                 return List.of();
             }
             List<Lease> batch = queue.take(receiver.lessee(), deadlineAfter(deadlineSeconds), maxMessages, maxBytes);
@@ -166,6 +169,25 @@ final class LiveSubscription {
             counters.expirations += count;
             return queue.releaseDue(now) || count > 0;
         });
+    }
+
+    /** Waits for outstanding messages first: the client would store them after the reset. */
+    void reset() {
+        change(() -> {
+            draining = true;
+            losingAcks = false;
+            outage = null;
+            return false;
+        });
+        try {
+            Polling.until(DRAIN_TIMEOUT, this::stats, now -> now.outstanding() == 0 || now.openStreams() == 0);
+        } finally {
+            change(() -> {
+                queue.clear();
+                draining = false;
+                return false;
+            });
+        }
     }
 
     void expireAll() {

@@ -85,4 +85,9 @@ final class LiveTopic {
     synchronized List<PubsubMessage> latest() {
         return List.copyOf(latest);
     }
+
+    synchronized void forgetLatest() {
+        latest.clear();
+        latestBytes = 0;
+    }
 }

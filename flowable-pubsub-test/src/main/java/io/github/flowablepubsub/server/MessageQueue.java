@@ -151,6 +151,10 @@ final class MessageQueue {
         return replay.forgetBefore(policy.retainedFrom(now), now);
     }
 
+    void clear() {
+        replay.clear();
+    }
+
     void redeliverAll() {
         replay.redeliverAll();
     }

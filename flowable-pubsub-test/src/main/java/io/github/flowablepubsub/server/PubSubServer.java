@@ -244,6 +244,14 @@ public final class PubSubServer implements AutoCloseable {
         find(subscription).loseAcks(lose);
     }
 
+    /**
+     * Forgets all messages and ends the faults {@link #failStreams} and {@link #loseAcks}. Topics, subscriptions, their counts and open
+     * streams stay. A connected client first gets five seconds to ack or nack its outstanding messages.
+     */
+    public void reset() {
+        registry.reset();
+    }
+
     /** Stops the server: open calls end with {@code UNAVAILABLE}. Returns within five seconds; may be repeated. */
     @Override
     public void close() {
@@ -256,7 +264,11 @@ public final class PubSubServer implements AutoCloseable {
         }
     }
 
-    private static InetAddress loopback() {
+    Registry registry() {
+        return registry;
+    }
+
+    static InetAddress loopback() {
         try {
             // Spelled out, as InetAddress.getLoopbackAddress() may be ::1, which is not what endpoint() says.
             return InetAddress.getByAddress(HOST, new byte[] {127, 0, 0, 1});

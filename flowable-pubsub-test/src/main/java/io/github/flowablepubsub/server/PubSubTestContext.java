@@ -3,8 +3,10 @@ package io.github.flowablepubsub.server;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -36,6 +38,10 @@ final class PubSubTestContext implements ContextCustomizerFactory {
             DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
             beans.registerSingleton("pubSubServer", server);
             beans.registerDisposableBean("pubSubServer", server::close);
+            RootBeanDefinition inbox = new RootBeanDefinition(
+                    TestInbox.class, () -> new TestInbox(server, beans.getBean(DataSource.class)));
+            inbox.setLazyInit(true); // a test may have no database
+            beans.registerBeanDefinition("pubSubTestInbox", inbox);
             for (PubSubTopic topic : topics) {
                 server.createTopic(topic.value());
                 for (String subscription : topic.subscriptions()) {
@@ -47,6 +53,8 @@ final class PubSubTestContext implements ContextCustomizerFactory {
                     .addFirst(new MapPropertySource(
                             "pubSubServer",
                             Map.of(
+                                    "flowable.pubsub.embedded.enabled",
+                                    "false",
                                     "flowable.pubsub.project-id",
                                     PubSubServer.PROJECT,
                                     "flowable.pubsub.emulator-host",

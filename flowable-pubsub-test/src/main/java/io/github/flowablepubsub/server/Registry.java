@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** All topics and subscriptions by full name. Creation and deletion exclude each other; look-ups never wait. */
 final class Registry implements DeadLetterTopics {
 
     private final InstantSource clock;
+    private final List<Consumer<Subscription>> listeners = new CopyOnWriteArrayList<>();
     private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
 
@@ -86,6 +89,7 @@ final class Registry implements DeadLetterTopics {
         // Known by name before the first message can reach it.
         subscriptions.put(name, subscription);
         topic.attach(subscription);
+        listeners.forEach(listener -> listener.accept(config));
         return subscription.config();
     }
 
@@ -124,6 +128,19 @@ final class Registry implements DeadLetterTopics {
             topic.detach(subscription);
         }
         subscription.delete();
+    }
+
+    void onSubscription(Consumer<Subscription> listener) {
+        listeners.add(listener);
+    }
+
+    List<String> topicNames() {
+        return List.copyOf(topics.keySet());
+    }
+
+    void reset() {
+        subscriptions.values().forEach(LiveSubscription::reset);
+        topics.values().forEach(LiveTopic::forgetLatest);
     }
 
     void seek(String subscription, Timestamp time) {

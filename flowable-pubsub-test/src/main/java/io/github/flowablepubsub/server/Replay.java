@@ -61,6 +61,10 @@ final class Replay {
         return backlog.unacked() < before;
     }
 
+    void clear() {
+        forgetBefore(Timestamps.MAX_VALUE, Timestamps.MIN_VALUE);
+    }
+
     /** The latest one comes last. */
     private void restore(List<AckedHistory.Entry> entries) {
         for (int i = entries.size() - 1; i >= 0; i--) {

@@ -1,0 +1,38 @@
+package io.github.flowablepubsub.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.server.TestInbox;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Tag("once")
+class InboxResetTest {
+
+    /** Flowable's clean-database check reads the same counts. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRES", "MARIADB"})
+    void aResetLeavesNoRowInAnyTable(TestDatabase kind) {
+        try (Lab lab = Lab.start(kind)) {
+            lab.channel("orders", "{}");
+            TestInbox inbox = new TestInbox(lab.server, lab.database.source());
+            Map<String, Long> before = lab.node.engine.getManagementService().getTableCount();
+            inbox.awaitState(lab.publish("orders", "not JSON"), "PARKED");
+            inbox.awaitState(lab.publish("orders", Models.completion("1", 1)), "WAITING");
+            for (int i = 0; i < 50; i++) {
+                lab.publish("orders", Models.completion("under way " + i, 1));
+            }
+
+            inbox.reset();
+
+            assertThat(lab.server.unacked("orders-sub")).isZero();
+            lab.node.pubsub.stop();
+            assertThat(lab.node.engine.getManagementService().getTableCount()).isEqualTo(before);
+        }
+    }
+}

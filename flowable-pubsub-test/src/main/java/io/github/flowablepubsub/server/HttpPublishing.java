@@ -1,0 +1,133 @@
+package io.github.flowablepubsub.server;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Publishes to a {@link PubSubServer} over plain HTTP on the loopback address: {@code POST /topics/TOPIC} or {@code POST
+ * /projects/PROJECT/topics/TOPIC}. The body is the message, query parameters are its attributes, and the header {@code Ordering-Key} is
+ * its ordering key.
+ */
+public final class HttpPublishing implements AutoCloseable {
+
+    private static final String HOST = "127.0.0.1";
+    /** Above Pub/Sub's limit, so that a body that is cut off here is refused. */
+    private static final int MAX_BODY_BYTES = 20 * 1024 * 1024;
+
+    private final PubSubServer server;
+    private final String project;
+    private final HttpServer http;
+
+    private HttpPublishing(PubSubServer server, String project, HttpServer http) {
+        this.server = server;
+        this.project = "projects/" + project;
+        this.http = http;
+    }
+
+    /**
+     * Starts to listen.
+     *
+     * @param project of topics that are given by their short name
+     * @param port 0 for any free one
+     * @throws UncheckedIOException if the port is taken
+     */
+    public static HttpPublishing start(PubSubServer server, String project, int port) {
+        try {
+            HttpServer http = HttpServer.create(new InetSocketAddress(PubSubServer.loopback(), port), 0);
+            HttpPublishing publishing = new HttpPublishing(server, project, http);
+            http.createContext("/", publishing::handle);
+            http.start();
+            return publishing;
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "Pub/Sub server cannot listen for HTTP on " + HOST + ":" + port + "; choose another port", e);
+        }
+    }
+
+    /** Where to post messages for a topic, by its short or full name. */
+    public String url(String topic) {
+        String path = topic.contains("/") ? topic.replace(project + "/", "") : "topics/" + topic;
+        return "http://" + HOST + ":" + http.getAddress().getPort() + "/" + path.replace("%", "%25");
+    }
+
+    /** Reports each subscription that is created from now on, with the URL of its topic. */
+    public void onSubscription(BiConsumer<String, String> listener) {
+        server.registry()
+                .onSubscription(
+                        created -> listener.accept(ResourceNames.id(created.getName()), url(created.getTopic())));
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            if (exchange.getRequestHeaders().containsKey("Origin")) {
+                // Any web page that the developer visits could post to this port.
+                reply(exchange, 403, "Requests from web pages are refused. Use curl");
+            } else if (!exchange.getRequestMethod().equals("POST")) {
+                exchange.getResponseHeaders().set("Allow", "POST");
+                reply(exchange, 405, "Post the message body: curl " + url("TOPIC") + " -d BODY");
+            } else {
+                publish(exchange);
+            }
+        }
+    }
+
+    private void publish(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        String topic = path.startsWith("/projects/") ? path.substring(1) : project + path;
+        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES);
+        String orderingKey = Strings.nullToEmpty(exchange.getRequestHeaders().getFirst("Ordering-Key"));
+        try {
+            String id = server.publish(topic, body, attributes(exchange.getRequestURI()), orderingKey);
+            reply(exchange, 200, "Published message " + id);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                reply(
+                        exchange,
+                        404,
+                        "No such topic. There are: "
+                                + server.registry().topicNames().stream()
+                                        .map(this::url)
+                                        .toList());
+            } else {
+                reply(exchange, 400, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private static Map<String, String> attributes(URI uri) {
+        Map<String, String> attributes = new HashMap<>();
+        for (String parameter : Splitter.on('&').omitEmptyStrings().split(Strings.nullToEmpty(uri.getRawQuery()))) {
+            String[] pair = parameter.split("=", 2);
+            String value = pair.length == 2 ? pair[1] : "";
+            attributes.put(
+                    URLDecoder.decode(pair[0], StandardCharsets.UTF_8),
+                    URLDecoder.decode(value, StandardCharsets.UTF_8));
+        }
+        return attributes;
+    }
+
+    private static void reply(HttpExchange exchange, int status, String text) throws IOException {
+        byte[] body = (text + "\n").getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+        exchange.sendResponseHeaders(status, body.length);
+        exchange.getResponseBody().write(body);
+    }
+
+    @Override
+    public void close() {
+        http.stop(0);
+    }
+}

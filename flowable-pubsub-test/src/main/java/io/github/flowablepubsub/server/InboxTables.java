@@ -1,0 +1,102 @@
+package io.github.flowablepubsub.server;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import javax.sql.DataSource;
+
+/** The plugin's tables through plain JDBC, on a connection outside of the test's transaction. */
+record InboxTables(DataSource database) {
+
+    private static final String PREFIX = "FLW_PUBSUB_";
+    private static final String JOBS = "ACT_RU_DEADLETTER_JOB where HANDLER_TYPE_ = 'pubsub-parked-message'";
+
+    List<MessageOutcome> outcomes(String messageId) {
+        String sql =
+                "select CHANNEL_KEY_, STATE_, REASON_, LAST_ERROR_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = ? order by ID_";
+        try (Connection connection = database.getConnection();
+                PreparedStatement query = connection.prepareStatement(sql)) {
+            query.setString(1, messageId);
+            List<MessageOutcome> outcomes = new ArrayList<>();
+            try (ResultSet rows = query.executeQuery()) {
+                while (rows.next()) {
+                    outcomes.add(new MessageOutcome(
+                            rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4)));
+                }
+            }
+            return outcomes;
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't read the inbox; is this the data source of the engine?", e);
+        }
+    }
+
+    /** Deletes all rows, and the dead-letter jobs of parked messages. Returns whether there were none. */
+    boolean deleteAll() {
+        return deleteFrom(table -> true);
+    }
+
+    boolean deleteAllButLocks() {
+        return deleteFrom(table -> !table.equalsIgnoreCase(PREFIX + "LANE"));
+    }
+
+    private boolean deleteFrom(Predicate<String> chosen) {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(true); // holding locks across tables would deadlock with a running delivery
+            try {
+                int deleted = 0;
+                for (String table : tables(connection).stream().filter(chosen).toList()) {
+                    deleted += statement.executeUpdate("delete from " + table);
+                }
+                return deleted + deleteJobs(connection) == 0;
+            } finally {
+                connection.setAutoCommit(autoCommit);
+            }
+        } catch (SQLException e) {
+            if (String.valueOf(e.getSQLState()).startsWith("40")) {
+                return false; // lost a deadlock
+            }
+            throw new IllegalStateException("Can't reset the inbox; is this the data source of a running engine?", e);
+        }
+    }
+
+    private static List<String> tables(Connection connection) throws SQLException {
+        List<String> names = new ArrayList<>();
+        try (ResultSet tables = connection
+                .getMetaData()
+                .getTables(connection.getCatalog(), connection.getSchema(), "%", new String[] {"TABLE"})) {
+            while (tables.next()) {
+                names.add(tables.getString("TABLE_NAME"));
+            }
+        }
+        return names.stream()
+                .filter(name -> name.toUpperCase(Locale.ROOT).startsWith(PREFIX))
+                .toList();
+    }
+
+    private static int deleteJobs(Connection connection) throws SQLException {
+        try (Statement query = connection.createStatement();
+                ResultSet jobs = query.executeQuery("select ID_, EXCEPTION_STACK_ID_ from " + JOBS)) {
+            int deleted = 0;
+            while (jobs.next()) {
+                deleted += delete(connection, "ACT_RU_DEADLETTER_JOB", jobs.getString(1));
+                deleted += delete(connection, "ACT_GE_BYTEARRAY", jobs.getString(2));
+            }
+            return deleted;
+        }
+    }
+
+    private static int delete(Connection connection, String table, String id) throws SQLException {
+        try (PreparedStatement delete = connection.prepareStatement("delete from " + table + " where ID_ = ?")) {
+            delete.setString(1, id);
+            return delete.executeUpdate();
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.github.flowablepubsub.server;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Waits for what another thread or the database does. */
+final class Polling {
+
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+
+    private Polling() {}
+
+    /** Returns the first value that meets the condition, or the last one when the time is up. */
+    static <T> T until(Duration timeout, Supplier<T> read, Predicate<T> condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        T value = read.get();
+        while (!condition.test(value) && System.nanoTime() - deadline < 0) {
+            sleep(INTERVAL);
+            value = read.get();
+        }
+        return value;
+    }
+
+    static void sleep(Duration time) {
+        try {
+            TimeUnit.MILLISECONDS.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting", e);
+        }
+    }
+}
