@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.starter;
 
-import com.google.api.gax.core.CredentialsProvider;
-import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
@@ -20,18 +18,20 @@ import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
 import org.flowable.spring.boot.condition.ConditionalOnEventRegistry;
 import org.flowable.spring.boot.condition.ConditionalOnProcessEngine;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Adds the channel type {@code pubsub} to the app's process engine. Uses Spring Cloud GCP's credentials and properties
@@ -56,7 +56,8 @@ public class PubSubAutoConfiguration {
     PubSubEngineConfigurator pubSubEngineConfigurator(
             PubSubProperties properties,
             Environment environment,
-            ObjectProvider<CredentialsProvider> credentials,
+            ConfigurableApplicationContext context,
+            ObjectProvider<LocalMode> localMode,
             ObjectProvider<FailureClassifier> classifiers,
             ObjectProvider<InboxListener> listeners,
             ObjectProvider<Measures> measures,
@@ -64,25 +65,13 @@ public class PubSubAutoConfiguration {
             ObjectProvider<StoreHook> storeHooks,
             ObjectProvider<ArchiveHook> archiveHooks,
             ApplicationEventPublisher applicationEvents) {
-        PubSubConnection connection = new PubSubConnection(
-                firstSet(
-                        properties.projectId(),
-                        environment.getProperty("spring.cloud.gcp.pubsub.project-id"),
-                        environment.getProperty("spring.cloud.gcp.project-id"),
-                        environment.getProperty("GOOGLE_CLOUD_PROJECT")),
-                firstSet(
-                        properties.emulatorHost(),
-                        environment.getProperty("spring.cloud.gcp.pubsub.emulator-host"),
-                        environment.getProperty("PUBSUB_EMULATOR_HOST")),
-                properties.endpoint(),
-                credentials.getIfUnique());
         PubSubSettings settings = properties.toSettings();
+        new AppConnection(properties, context).applyTo(settings, localMode.getIfAvailable());
         // Only a number that the application has set is fixed.
         Binder.get(environment)
                 .bind("flowable.pubsub.relay.threads", Integer.class)
                 .ifBound(settings::setRelayThreads);
         return new PubSubEngineConfigurator(settings.setAutoStart(false)
-                .setConnection(connection)
                 .setPlaceholders(environment::resolveRequiredPlaceholders)
                 .setFailureClassifier(first(classifiers.orderedStream().toList()))
                 .setListeners(Stream.concat(listeners.orderedStream(), Stream.of(applicationEvents::publishEvent))
@@ -91,6 +80,18 @@ public class PubSubAutoConfiguration {
                 .setArchiveHooks(archiveHooks.orderedStream().toList())
                 .setMeasures(measures.getIfUnique(() -> Measures.NONE))
                 .setTracing(tracing.getIfUnique(() -> Tracing.NONE)));
+    }
+
+    /** The embedded server. The plugin depends on it, so that it is closed after the engine. */
+    @Bean
+    @ConditionalOnProperty(name = "flowable.pubsub.embedded.enabled", havingValue = "true")
+    LocalMode pubSubLocalMode(PubSubProperties properties, ConfigurableApplicationContext context) {
+        if (!ClassUtils.isPresent("io.github.flowablepubsub.server.HttpPublishing", context.getClassLoader())) {
+            throw new IllegalStateException(
+                    "flowable.pubsub.embedded.enabled needs the dependency io.github.flowablepubsub:flowable-pubsub-test, with scope runtime");
+        }
+        context.getBeanFactory().registerDependentBean("pubSubLocalMode", "pubSubEngineConfigurator");
+        return LocalMode.start(properties.embedded(), new AppConnection(properties, context).configuredProject());
     }
 
     /** Hooks the plugin into the process engine. */
@@ -123,15 +124,6 @@ public class PubSubAutoConfiguration {
     @Bean
     PubSubLifecycle pubSubLifecycle(PubSubEngineConfigurator configurator, ProcessEngine engine) {
         return new PubSubLifecycle(configurator, engine);
-    }
-
-    private static @Nullable String firstSet(@Nullable String... values) {
-        for (String value : values) {
-            if (value != null && !value.isBlank()) {
-                return value;
-            }
-        }
-        return null;
     }
 
     /** The first that has an opinion. */

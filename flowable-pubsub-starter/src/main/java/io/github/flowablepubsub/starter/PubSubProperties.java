@@ -20,7 +20,7 @@ import org.springframework.util.unit.DataSize;
  * @param projectId project of subscriptions that are given by their short name; else that of spring.cloud.gcp.project-id,
  *     then of the environment variable GOOGLE_CLOUD_PROJECT
  * @param emulatorHost host:port of an emulator, reached without credentials; else that of
- *     spring.cloud.gcp.pubsub.emulator-host, then of the environment variable PUBSUB_EMULATOR_HOST
+ *     spring.cloud.gcp.pubsub.emulator-host, then of the environment variable PUBSUB_EMULATOR_HOST; "false" for none
  * @param endpoint host:port of a regional or private endpoint of Pub/Sub; a channel can name another one
  * @param stopTimeout how long each of four steps of a stop may take: storing, Pub/Sub, delivering, and sending
  * @param subscriber storing on this node
@@ -32,6 +32,9 @@ import org.springframework.util.unit.DataSize;
  * @param consumer defaults for {@code consumer} in channel files, with the same names and values
  * @param maxMessageMemory bytes of message bodies that this node holds at once, over all channels; by default an eighth of the
  *     maximum heap
+ * @param credentialsBean name of the CredentialsProvider or Credentials bean for channels that name none; "none" for no bean
+ * @param embedded local mode
+ * @param autoCreate creating topics and subscriptions in an emulator
  */
 @ConfigurationProperties(prefix = "flowable.pubsub", ignoreUnknownFields = false)
 public record PubSubProperties(
@@ -47,13 +50,16 @@ public record PubSubProperties(
         @NestedConfigurationProperty @DefaultValue HealthProperties health,
         @DefaultValue Map<String, String> policy,
         @DefaultValue Map<String, String> consumer,
-        @Nullable DataSize maxMessageMemory) {
+        @Nullable DataSize maxMessageMemory,
+        @Nullable String credentialsBean,
+        @DefaultValue Embedded embedded,
+        @DefaultValue AutoCreate autoCreate) {
 
     /** The constructor that Spring Boot binds. */
     @ConstructorBinding
     public PubSubProperties {}
 
-    /** With the default memory limit. */
+    /** With the defaults of the other properties. */
     public PubSubProperties(
             boolean enabled,
             @Nullable String projectId,
@@ -80,7 +86,10 @@ public record PubSubProperties(
                 health,
                 policy,
                 consumer,
-                null);
+                null,
+                null,
+                new Embedded(false, 0, null),
+                new AutoCreate(false, Map.of()));
     }
 
     /** What of it the plugin needs. */
@@ -90,6 +99,8 @@ public record PubSubProperties(
         consumer.forEach((name, value) -> channelDefaults.put("consumer." + name, value));
         return new PubSubSettings()
                 .setStopTimeout(stopTimeout)
+                .setAutoCreate(autoCreate.enabled() || embedded.enabled())
+                .setAutoCreateTopics(autoCreate.topics())
                 .setMaxMessageMemory(maxMessageMemory == null ? 0 : maxMessageMemory.toBytes())
                 .setSubscriberEnabled(subscriber.enabled())
                 .setDatabasePatience(subscriber.databasePatience())
@@ -110,7 +121,7 @@ public record PubSubProperties(
      * Storing on this node.
      *
      * @param enabled whether this node consumes subscriptions; false for a node that only relays
-     * @param databasePatience how long received messages are kept in hand while the database takes none, before they are
+     * @param databasePatience how long received messages stay outstanding while the database is unavailable, before they are
      *     nacked and consuming pauses until it answers
      * @param maxSilence time after which a stream without messages is renewed, as it may be dead without saying
      *     so; 0 for never
@@ -193,4 +204,22 @@ public record PubSubProperties(
             this(showPayload, requireLogin, consoleUrl, trailingSlash, List.of(), List.of());
         }
     }
+
+    /**
+     * Local mode.
+     *
+     * @param enabled starts an in-memory Pub/Sub server on loopback and uses it for all channels; needs flowable-pubsub-test
+     * @param port its gRPC port; 0 for a free one
+     * @param httpPort its port for publishing with curl; if not set 8685, or a free one if that is taken
+     */
+    public record Embedded(
+            @DefaultValue("false") boolean enabled, @DefaultValue("0") int port, @Nullable Integer httpPort) {}
+
+    /**
+     * Creating topics and subscriptions in an emulator.
+     *
+     * @param enabled whether missing topics and subscriptions of channels are created in the emulator; always in local mode
+     * @param topics topic of each created subscription; by default its name without -sub or -subscription
+     */
+    public record AutoCreate(@DefaultValue("false") boolean enabled, @DefaultValue Map<String, String> topics) {}
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class MetadataTest {
 
-    private static final String HEAD = "| property | default | meaning |\n|---|---|---|\n";
+    private static final String HEAD = "| property | type | default | meaning |\n|---|---|---|---|\n";
 
     @Test
     void everyPropertyIsDescribedAndInTheDocumentation() throws IOException {
@@ -38,14 +38,15 @@ class MetadataTest {
                 JsonElement value = property.get("defaultValue");
                 rows.put(
                         name,
-                        "| `%s` | %s | %s%s. |\n"
+                        "| `%s` | %s | %s | %s%s. |\n"
                                 .formatted(
                                         property.get("type").getAsString().startsWith("java.util.Map")
                                                 ? name + ".*"
                                                 : name,
+                                        typeName(property.get("type").getAsString()),
                                         value == null ? "" : "`" + value.getAsString() + "`",
                                         description.substring(0, 1).toUpperCase(Locale.ROOT),
-                                        description.substring(1)));
+                                        description.substring(1).replaceAll("\\{@code ([^}]*)}", "`$1`")));
             }
         }
         Path page = Path.of("..", "docs", "configuration.md");
@@ -65,6 +66,12 @@ class MetadataTest {
         assertThat(metadata().toString())
                 .contains(
                         "flowable.pubsub.policy.buffer.time-to-live", "flowable.pubsub.consumer.max-outstanding-bytes");
+    }
+
+    private static String typeName(String javaType) {
+        return javaType.replaceAll("<.*|\\w+\\.", "")
+                .replace("DataSize", "data size")
+                .toLowerCase(Locale.ROOT);
     }
 
     private static JsonObject metadata() throws IOException {

@@ -1,0 +1,62 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.server.HttpPublishing;
+import io.github.flowablepubsub.server.PubSubServer;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The embedded Pub/Sub server. No signature names a class of flowable-pubsub-test, which most apps lack. */
+record LocalMode(PubSubConnection connection, Runnable stop) implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(LocalMode.class);
+    private static final int HTTP_PORT = 8685;
+
+    static LocalMode start(PubSubProperties.Embedded settings, @Nullable String project) {
+        return Servers.start(settings, Objects.requireNonNullElse(project, PubSubServer.PROJECT));
+    }
+
+    @Override
+    public void close() {
+        stop.run();
+    }
+
+    private static final class Servers {
+
+        static LocalMode start(PubSubProperties.Embedded settings, String project) {
+            PubSubServer server = PubSubServer.start(settings.port());
+            try {
+                HttpPublishing http = listen(server, project, settings.httpPort());
+                http.onSubscription((subscription, url) -> log.info(
+                        "Publish to subscription {} with: curl {} -d '{\"field\": \"value\"}'", subscription, url));
+                log.warn(
+                        "Local mode (flowable.pubsub.embedded.enabled): all channels use an in-memory Pub/Sub server at {}, not Google Cloud. Do not use it in production",
+                        server.endpoint());
+                return new LocalMode(PubSubConnection.toEmulator(project, server.endpoint()), () -> {
+                    http.close();
+                    server.close();
+                });
+            } catch (RuntimeException e) {
+                server.close();
+                throw e;
+            }
+        }
+
+        private static HttpPublishing listen(PubSubServer server, String project, @Nullable Integer port) {
+            if (port != null) {
+                return HttpPublishing.start(server, project, port);
+            }
+            try {
+                return HttpPublishing.start(server, project, HTTP_PORT);
+            } catch (UncheckedIOException e) {
+                log.warn(
+                        "Port {} is taken, so local mode uses a free one. Set flowable.pubsub.embedded.http-port to choose it",
+                        HTTP_PORT);
+                return HttpPublishing.start(server, project, 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.TextFormat;
+import com.google.pubsub.v1.Subscription;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Identity, the subscription check and publishing, over TLS. */
+@Tag("once")
+@ExtendWith(OutputCaptureExtension.class)
+class GoogleCloudTest {
+
+    private static final String TOPICS = "projects/shop/topics/";
+    private static final String SUBSCRIPTIONS = "projects/shop/subscriptions/";
+
+    private static LoopbackCertificate certificate;
+    private static TlsPubSub google;
+    private static CloudApp app;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        certificate = new LoopbackCertificate(directory);
+        google = new TlsPubSub(certificate);
+        app = CloudApp.start(
+                Map.of("general", CloudApp.provider("general-token"), "plain", CloudApp.token("plain-token")),
+                "flowable.pubsub.project-id=shop",
+                "flowable.pubsub.endpoint=" + google.endpoint());
+        app.outbound("orders", "");
+        app.send("orders");
+    }
+
+    @AfterAll
+    static void stop() {
+        app.close();
+        google.close();
+        certificate.close();
+    }
+
+    @Test
+    void oneGeneralBeanServesAllChannels(CapturedOutput log) {
+        await().untilAsserted(() -> assertThat(google.tokens)
+                .containsEntry(CloudApp.SUBSCRIPTION, "general-token")
+                .containsEntry(TOPICS + "orders", "general-token"));
+        assertThat(log)
+                .contains("Channel orders authenticates with bean general")
+                .doesNotContain("general-token");
+    }
+
+    @Test
+    void aChannelCanNamePlainCredentials() {
+        app.outbound("plain", CloudApp.naming("plain"));
+        app.send("plain");
+        assertThat(google.tokens).containsEntry(TOPICS + "plain", "plain-token");
+    }
+
+    @Test
+    void aCheckWithoutTheViewerRoleIsReported(CapturedOutput log) {
+        app.inbound("blind", "");
+        await().untilAsserted(
+                        () -> assertThat(app.consumers("blind")).singleElement().satisfies(consumer -> {
+                            assertThat(consumer.findings())
+                                    .singleElement()
+                                    .asString()
+                                    .startsWith("not checked")
+                                    .contains("roles/pubsub.viewer");
+                            assertThat(consumer.isUp()).isTrue();
+                        }));
+        assertThat(log).contains("of channel blind is not checked");
+    }
+
+    static Stream<Arguments> unfitSubscriptions() {
+        return Stream.of(
+                Arguments.of("orphan", "topic: '_deleted-topic_'", "topic was deleted", false),
+                Arguments.of("detached", "detached: true", "detached from its topic", false),
+                Arguments.of("push", "push_config {push_endpoint: 'https://127.0.0.1/'}", "push subscription", false),
+                Arguments.of("table", "bigquery_config {table: 'a.b.c'}", "export subscription", false),
+                Arguments.of("bucket", "cloud_storage_config {bucket: 'b'}", "export subscription", false),
+                Arguments.of("replay", "topic_message_retention_duration {seconds: 864000}", "window to PT240H", true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unfitSubscriptions")
+    void anUnfitSubscriptionIsReported(String key, String settings, String finding, boolean up) throws IOException {
+        google.readable.put(SUBSCRIPTIONS + key, TextFormat.parse(settings, Subscription.class));
+        app.inbound(key, "");
+        await().untilAsserted(() -> assertThat(app.consumers(key))
+                .singleElement()
+                .satisfies(consumer -> {
+                    assertThat(consumer.findings()).singleElement().asString().contains(finding);
+                    assertThat(consumer.isUp()).isEqualTo(up);
+                }));
+    }
+
+    @Test
+    void aLostPublishRequestIsRetriedWithinTheTimeout() {
+        google.attempts.clear();
+        google.loseNextPublish.set(true);
+        app.send("orders");
+        assertThat(google.attempts).hasSize(2);
+        assertThat(google.attempts.get(0).secondsLeft()).isLessThanOrEqualTo(5);
+        assertThat(google.attempts.get(1).secondsLeft()).isGreaterThan(5);
+        assertThat(google.attempts.get(1).request())
+                .isEqualTo(google.attempts.get(0).request());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNAUTHENTICATED, check the credentials",
+        "PERMISSION_DENIED, roles/pubsub.publisher",
+        "RESOURCE_EXHAUSTED, quota",
+        "INVALID_ARGUMENT, schema",
+        "NOT_FOUND, create the topic",
+        "UNAVAILABLE, network"
+    })
+    void adviceFollowsTheStatusCode(Status.Code code, String advice) {
+        google.refusedTopics.put(TOPICS + code, code.toStatus());
+        app.outbound(code.name(), ", \"publisher\": {\"timeout\": \"PT2S\"}");
+        assertThatThrownBy(() -> app.send(code.name()))
+                .hasMessageContaining(advice)
+                .matches(e -> e.getMessage().contains("roles/") == (code == Status.Code.PERMISSION_DENIED));
+    }
+}

@@ -1,0 +1,80 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.TaskService;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** One property and one HTTP request take the place of Google Cloud. */
+@ExtendWith(OutputCaptureExtension.class)
+class LocalModeTest {
+
+    @Test
+    void theLoggedCommandDeliversAMessage(CapturedOutput log) throws Exception {
+        URI url;
+        try (CloudApp app = CloudApp.start(
+                Map.of(),
+                "flowable.pubsub.embedded.enabled=true",
+                "flowable.pubsub.embedded.http-port=0",
+                "flowable.pubsub.auto-create.topics.audit-log=orders")) {
+            app.context()
+                    .getBean(RuntimeService.class)
+                    .startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
+            Matcher command = Pattern.compile("curl (http://127.0.0.1:\\d+/topics/auftrag-abgeschlossen) -d")
+                    .matcher(log.getAll());
+            assertThat(command.find()).isTrue();
+            assertThat(log).contains("Local mode", "not Google Cloud");
+            url = URI.create(command.group(1));
+
+            assertThat(post(url)).startsWith("Published message");
+            await().until(() ->
+                    app.context().getBean(TaskService.class).createTaskQuery().count() == 1);
+
+            app.outbound("orders", "");
+            assertThat(post(url.resolve("orders"))).startsWith("Published message");
+            app.inbound("audit-log", "");
+            await().until(() -> log.getAll().contains("Channel audit-log consumes"));
+            app.send("orders");
+            await().until(() -> app.consumers("audit-log").get(0).stored() == 1);
+        }
+        assertThatThrownBy(() -> post(url)).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void theMissingDependencyIsNamed() {
+        try (GenericApplicationContext context = new GenericApplicationContext()) {
+            context.setClassLoader(new FilteredClassLoader("io.github.flowablepubsub.server"));
+            PubSubProperties properties =
+                    Binder.get(context.getEnvironment()).bindOrCreate("flowable.pubsub", PubSubProperties.class);
+            assertThat(properties.embedded().enabled()).isFalse();
+            assertThatThrownBy(() -> new PubSubAutoConfiguration().pubSubLocalMode(properties, context))
+                    .hasMessageContaining("flowable-pubsub-test");
+        }
+    }
+
+    private static String post(URI url) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(url)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"auftragId\": \"4711\"}"))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+}

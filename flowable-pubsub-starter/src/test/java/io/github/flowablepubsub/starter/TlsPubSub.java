@@ -1,0 +1,130 @@
+package io.github.flowablepubsub.starter;
+
+import com.google.pubsub.v1.GetSubscriptionRequest;
+import com.google.pubsub.v1.PublishRequest;
+import com.google.pubsub.v1.PublishResponse;
+import com.google.pubsub.v1.PublisherGrpc;
+import com.google.pubsub.v1.StreamingPullRequest;
+import com.google.pubsub.v1.StreamingPullResponse;
+import com.google.pubsub.v1.SubscriberGrpc;
+import com.google.pubsub.v1.Subscription;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Stands in for Google's service on loopback: records the token of each call, and answers as the test says. */
+final class TlsPubSub implements AutoCloseable {
+
+    private static final Context.Key<String> TOKEN = Context.key("token");
+
+    /** The latest token, by the full name of a pulled subscription or a topic. */
+    final Map<String, String> tokens = new ConcurrentHashMap<>();
+    /** Reading any other subscription is denied, as with roles/pubsub.subscriber alone. */
+    final Map<String, Subscription> readable = new ConcurrentHashMap<>();
+
+    final Map<String, Status> refusedTopics = new ConcurrentHashMap<>();
+    final AtomicBoolean loseNextPublish = new AtomicBoolean();
+    final List<Attempt> attempts = new CopyOnWriteArrayList<>();
+
+    record Attempt(PublishRequest request, long secondsLeft) {}
+
+    private final Server server;
+
+    TlsPubSub(LoopbackCertificate certificate) throws IOException {
+        server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), certificate.credentials)
+                .addService(new Topics())
+                .addService(new Subscriptions())
+                .intercept(new Tokens())
+                .build()
+                .start();
+    }
+
+    String endpoint() {
+        return "127.0.0.1:" + server.getPort();
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+
+    private static <T> void reply(StreamObserver<T> client, T response) {
+        client.onNext(response);
+        client.onCompleted();
+    }
+
+    private static final class Tokens implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            String header =
+                    String.valueOf(headers.get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)));
+            return Contexts.interceptCall(
+                    Context.current().withValue(TOKEN, header.replace("Bearer ", "")), call, headers, next);
+        }
+    }
+
+    private final class Topics extends PublisherGrpc.PublisherImplBase {
+        @Override
+        public void publish(PublishRequest request, StreamObserver<PublishResponse> client) {
+            tokens.put(request.getTopic(), TOKEN.get());
+            attempts.add(new Attempt(request, Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS)));
+            Status refusal = refusedTopics.get(request.getTopic());
+            if (refusal != null) {
+                client.onError(refusal.asException());
+            } else if (!loseNextPublish.getAndSet(false)) {
+                reply(client, PublishResponse.newBuilder().addMessageIds("1").build());
+            }
+        }
+    }
+
+    private final class Subscriptions extends SubscriberGrpc.SubscriberImplBase {
+        @Override
+        public void getSubscription(GetSubscriptionRequest request, StreamObserver<Subscription> client) {
+            Subscription subscription = readable.get(request.getSubscription());
+            if (subscription == null) {
+                client.onError(Status.PERMISSION_DENIED.asException());
+            } else {
+                reply(client, subscription);
+            }
+        }
+
+        @Override
+        public StreamObserver<StreamingPullRequest> streamingPull(StreamObserver<StreamingPullResponse> client) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(StreamingPullRequest request) {
+                    if (!request.getSubscription().isEmpty()) {
+                        tokens.put(request.getSubscription(), TOKEN.get());
+                    }
+                    client.onNext(StreamingPullResponse.getDefaultInstance());
+                }
+
+                @Override
+                public void onError(Throwable failure) {}
+
+                @Override
+                public void onCompleted() {
+                    client.onCompleted();
+                }
+            };
+        }
+    }
+}
