@@ -8,6 +8,18 @@ variable "topic" {
   type = string
 }
 
+variable "create_topic" {
+  type        = bool
+  default     = true
+  description = "False for an existing topic that is managed elsewhere; topic may then be a full name in another project"
+}
+
+variable "dead_letter_retention_days" {
+  type        = number
+  default     = 7
+  description = "No longer than policy.deduplication.window of the channel that reads the dead letters"
+}
+
 variable "subscription" {
   type = string
 }
@@ -26,7 +38,13 @@ locals {
   pubsub       = "serviceAccount:service-${data.google_project.this.number}@gcp-sa-pubsub.iam.gserviceaccount.com"
 }
 
+moved {
+  from = google_pubsub_topic.this
+  to   = google_pubsub_topic.this[0]
+}
+
 resource "google_pubsub_topic" "this" {
+  count   = var.create_topic ? 1 : 0
   project = var.project
   name    = var.topic
 }
@@ -39,7 +57,7 @@ resource "google_pubsub_topic" "dead_letters" {
 resource "google_pubsub_subscription" "this" {
   project                 = var.project
   name                    = var.subscription
-  topic                   = google_pubsub_topic.this.id
+  topic                   = var.create_topic ? google_pubsub_topic.this[0].id : var.topic
   enable_message_ordering = true
 
   expiration_policy {
@@ -59,7 +77,7 @@ resource "google_pubsub_subscription" "dead_letters" {
   project                    = var.project
   name                       = local.dead_letters
   topic                      = google_pubsub_topic.dead_letters.id
-  message_retention_duration = "2678400s"
+  message_retention_duration = "${var.dead_letter_retention_days * 86400}s"
 
   expiration_policy {
     ttl = ""

@@ -14,7 +14,8 @@ gcloud pubsub topics create "$dead_letters"
 # An early message is tried for about two hours. The order can't be switched on later; without ordering keys it changes nothing.
 gcloud pubsub subscriptions create "$subscription" --topic="$topic" --expiration-period=never --enable-message-ordering \
   --min-retry-delay=10s --max-retry-delay=600s --dead-letter-topic="$dead_letters" --max-delivery-attempts=20
-gcloud pubsub subscriptions create "$dead_letters" --topic="$dead_letters" --expiration-period=never --message-retention-duration=31d
+# No longer than policy.deduplication.window of the channel that reads them.
+gcloud pubsub subscriptions create "$dead_letters" --topic="$dead_letters" --expiration-period=never --message-retention-duration="${DEAD_LETTER_RETENTION_DAYS:-7}d"
 
 # Pub/Sub itself moves the dead letters.
 gcloud pubsub topics add-iam-policy-binding "$dead_letters" --member="$pubsub" --role=roles/pubsub.publisher

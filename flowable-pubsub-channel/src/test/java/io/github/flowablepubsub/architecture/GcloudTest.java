@@ -23,24 +23,38 @@ class GcloudTest {
 
     /** Flags of the commands that we use; a command needs those with an exclamation mark. */
     private static final Map<String, List<String>> REFERENCE = Map.of(
-            "projects describe", List.of("--format"),
-            "pubsub topics describe", List.of(),
-            "pubsub topics create", List.of("--message-retention-duration"),
-            "pubsub topics publish", List.of("--message!", "--attribute", "--ordering-key"),
-            "pubsub topics add-iam-policy-binding", List.of("--member!", "--role!"),
-            "pubsub subscriptions add-iam-policy-binding", List.of("--member!", "--role!"),
+            "run deploy",
+            List.of(
+                    "--image!",
+                    "--service-account",
+                    "--no-cpu-throttling!",
+                    "--min-instances!",
+                    "--max-instances",
+                    "--memory"),
+            "projects describe",
+            List.of("--format"),
+            "pubsub topics describe",
+            List.of(),
+            "pubsub topics create",
+            List.of("--message-retention-duration"),
+            "pubsub topics publish",
+            List.of("--message!", "--attribute", "--ordering-key"),
+            "pubsub topics add-iam-policy-binding",
+            List.of("--member!", "--role!"),
+            "pubsub subscriptions add-iam-policy-binding",
+            List.of("--member!", "--role!"),
             "pubsub subscriptions create",
-                    List.of(
-                            "--topic!",
-                            "--ack-deadline",
-                            "--dead-letter-topic",
-                            "--enable-message-ordering",
-                            "--expiration-period",
-                            "--max-delivery-attempts",
-                            "--max-retry-delay",
-                            "--message-filter",
-                            "--message-retention-duration",
-                            "--min-retry-delay"));
+            List.of(
+                    "--topic!",
+                    "--ack-deadline",
+                    "--dead-letter-topic",
+                    "--enable-message-ordering",
+                    "--expiration-period",
+                    "--max-delivery-attempts",
+                    "--max-retry-delay",
+                    "--message-filter",
+                    "--message-retention-duration",
+                    "--min-retry-delay"));
 
     static Stream<String> scripts() throws IOException {
         try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
