@@ -85,6 +85,10 @@ class AdminUiTest {
         assertThat(api.invoices(ORDER)).isEqualTo(1);
         browser.open(page + "#/jobs?jobType=deadletterJob");
         assertThat(browser.textWith("UNREADABLE")).doesNotContain("AMBIGUOUS");
+
+        // The overdue order has no job; operators find it by its subscription.
+        browser.run("location.hash = '#/event-subscriptions'");
+        browser.textWith("auftragAbgeschlossen");
     }
 
     private static Path sampleJar() throws IOException {
