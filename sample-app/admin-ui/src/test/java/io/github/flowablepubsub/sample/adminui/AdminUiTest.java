@@ -88,7 +88,7 @@ class AdminUiTest {
 
         // The overdue order has no job; operators find it by its subscription.
         browser.run("location.hash = '#/event-subscriptions'");
-        browser.textWith("auftragAbgeschlossen");
+        browser.textWith("^(?!.*UNREADABLE).*auftragAbgeschlossen");
     }
 
     private static Path sampleJar() throws IOException {
