@@ -29,6 +29,7 @@ public final class Bench {
         programs.put("snapshot", SnapshotBench::run);
         programs.put("idle", IdleBench::run);
         programs.put("send", SendBench::run);
+        programs.put("console", ConsoleBench::run);
         programs.put("read", server -> ReadBench.run());
         programs.put("slow", SlowStepBench::run);
         programs.put("bulk", BulkBench::run);

@@ -60,6 +60,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     private final PubSubPublisher publisher = new PubSubPublisher();
     private final Set<FlowableEventDispatcher> dispatchers = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable EventRegistryEngineConfiguration eventRegistry;
+    private @Nullable Connections connections;
     private volatile @Nullable PubSubRuntime runtime;
 
     /** With default settings; used by the service loader. */
@@ -155,8 +156,11 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
     }
 
-    private Connections connections(EventRegistryEngineConfiguration registry) {
-        return new Connections(settings.connection, new DelegateExpressions(registry));
+    private synchronized Connections connections(EventRegistryEngineConfiguration registry) {
+        if (connections == null) {
+            connections = new Connections(settings.connection, new DelegateExpressions(registry));
+        }
+        return connections;
     }
 
     /** Before there is a runtime nobody needs to be told: it begins with what is deployed and waits by then. */
