@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Internal: what Pub/Sub accepts as an attribute. */
+@Internal
 public final class AttributeRules {
     private static final int MAX_NAME_BYTES = 256;
     private static final int MAX_VALUE_BYTES = 1024;

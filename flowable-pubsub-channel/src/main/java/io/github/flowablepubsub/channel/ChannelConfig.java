@@ -6,6 +6,7 @@ import static io.github.flowablepubsub.channel.Property.Text.KEY;
 import static io.github.flowablepubsub.channel.Property.Text.SUBSCRIPTION;
 import static io.github.flowablepubsub.channel.Property.Text.XPATH;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What a {@code .channel} file of type {@code pubsub} says, with placeholders resolved and defaults filled in. See {@link Property} for
  * how to add a property.
  */
+@Internal
 public record ChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
         @Property(value = "Direction of the channel.", required = true, words = "inbound") String channelType,

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.reading.Decoder;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every value may be a <code>${property}</code> placeholder, except {@code channelType} and {@code type}, by which Flowable
  * finds this plugin, and Flowable's delegate expressions.
  */
+@Internal
 public final class ChannelConfigReader {
 
     /** Jackson 2 on both Flowable lines; on the line of Flowable 8 it lives beside Flowable's Jackson 3. */

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import java.time.Duration;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code policy}: what happens to a message. */
+@Internal
 public record ChannelPolicy(
         @Property("When a message is acked: when its row is committed, or its delivery.") Ack ack,
         @Property("How many receivers a message may have; more are ambiguous, and it is parked.")

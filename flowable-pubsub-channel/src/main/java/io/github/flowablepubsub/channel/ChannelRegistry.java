@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Flowable keeps a definition whose file was renamed or deleted. So two channels may have one subscription: the one deployed
  * last consumes it. What the other one has stored is delivered as ever.
  */
+@Internal
 public final class ChannelRegistry {
 
     /** Is told which channels consume subscriptions; called by one thread at a time. */

@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Map;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.el.VariableContainerWrapper;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 
 /** Finds the beans of the app that a channel file names, such as <code>${myBean}</code>. */
+@Internal
 public record DelegateExpressions(EventRegistryEngineConfiguration registry) {
 
     /**

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and whoever finds no receiver asks {@link #changes()}, refreshes and reads again. Found nothing is never remembered.
  * Thread safe.
  */
+@Internal
 public final class EventDefinitions {
 
     private static final long HOLDS = TimeUnit.SECONDS.toNanos(1);

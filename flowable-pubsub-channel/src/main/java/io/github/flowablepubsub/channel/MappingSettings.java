@@ -1,12 +1,14 @@
 package io.github.flowablepubsub.channel;
 
 import com.google.common.base.CharMatcher;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.Mapping;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** {@code mapping}: where the fields of events are in a message. */
+@Internal
 public record MappingSettings(
         @Property("JSON pointer or XPath under which fields are looked up by name.") @Nullable String root,
         @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,

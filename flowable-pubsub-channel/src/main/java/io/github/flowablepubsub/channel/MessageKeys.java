@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import com.google.common.base.Joiner;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param orderKey what is serialised
  */
+@Internal
 public record MessageKeys(
         @Nullable String eventKey, String tenantId, @Nullable String correlationKey, String orderKey) {
 

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import com.google.common.collect.ForwardingMap;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.Decoder;
@@ -35,6 +36,7 @@ import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /** Makes events of messages, in the steps of Flowable's inbound pipeline and with the parts that the channel's file names. */
+@Internal
 public record MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
 
     /** The client library has it among the attributes; publishers can't set such a name. */

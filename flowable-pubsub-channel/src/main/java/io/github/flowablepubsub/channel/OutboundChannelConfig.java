@@ -3,12 +3,14 @@ package io.github.flowablepubsub.channel;
 import static io.github.flowablepubsub.channel.Property.Text.KEY;
 import static io.github.flowablepubsub.channel.Property.Text.TOPIC;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConnectionSettings;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What an outbound {@code .channel} file of type {@code pubsub} says, with placeholders resolved and defaults filled in. */
+@Internal
 public record OutboundChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
         @Property(value = "Direction of the channel.", required = true, words = "outbound") String channelType,

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
 import io.github.flowablepubsub.inbox.AfterCommit;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import org.flowable.eventregistry.model.ChannelModel;
  * @param publishers makes what publishes the events of an outbound channel
  * @param changed runs after the commit of a deployment; must not block
  */
+@Internal
 public record PubSubChannelModelProcessor(
         Supplier<Collection<ChannelModelProcessor>> processors,
         Function<OutboundChannelConfig, OutboundEventChannelAdapter<?>> publishers,

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reader null when the plugin is switched off: then every channel is taken, and disabled
  */
+@Internal
 public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) implements ChannelValidator, Deployer {
 
     private static final String DEPLOYED_BEFORE = "flowable-pubsub.deployed-before";

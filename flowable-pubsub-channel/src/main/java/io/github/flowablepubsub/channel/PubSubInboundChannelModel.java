@@ -2,6 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
 import io.github.flowablepubsub.reading.Decoder;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A {@code .channel} file of type {@code pubsub} as Flowable knows it. Flowable reads it with Jackson 3 or Jackson 2, whichever it
  * has; both hand over the whole file as it is, and {@link ChannelConfigReader} reads that, and sets Flowable's own properties.
  */
+@Internal
 public class PubSubInboundChannelModel extends InboundChannelModel implements PubSubChannelModel {
 
     /** Value of {@code type} in the file. */

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
 import java.util.Map;
 import org.flowable.common.engine.api.FlowableException;
@@ -11,6 +12,7 @@ import org.flowable.eventregistry.model.OutboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
 /** An outbound {@code .channel} file of type {@code pubsub} as Flowable knows it, see {@link PubSubInboundChannelModel}. */
+@Internal
 public class PubSubOutboundChannelModel extends OutboundChannelModel implements PubSubChannelModel {
 
     private final Map<String, @Nullable Object> file;

@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.jspecify.annotations.Nullable;
 
 /** What came out of reading a message through the channel's inbound pipeline. */
+@Internal
 public sealed interface Reading {
 
     /**

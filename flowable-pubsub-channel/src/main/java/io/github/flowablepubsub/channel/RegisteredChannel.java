@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import java.util.Set;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
@@ -11,6 +12,7 @@ import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
  * @param subscriptions full names of those that it consumes: all that its file names, but for those that a channel consumes
  *     that was deployed later
  */
+@Internal
 public record RegisteredChannel(
         ChannelId id, ChannelConfig config, PubSubInboundChannelModel model, Set<String> subscriptions) {
 

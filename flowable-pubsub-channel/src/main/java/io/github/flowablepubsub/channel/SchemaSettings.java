@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.Decoder;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.reading.TopicSchema;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** {@code schema}: the Avro or Protobuf schema of a topic. */
+@Internal
 public record SchemaSettings(
         @Property("The .avsc file or descriptor set: a class path resource, or file:PATH.") @Nullable String resource,
         @Property("Generated Avro or Protobuf class, in place of resource.") @Nullable String className,

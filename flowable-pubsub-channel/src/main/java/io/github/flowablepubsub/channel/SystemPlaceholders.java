@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.apache.ibatis.parsing.GenericTokenParser;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * property, else by the environment variable of that name, else by the one of the name in capitals with {@code _} for dots
  * and hyphens ({@code orders.time-to-live}: {@code ORDERS_TIME_TO_LIVE}), else by the default. Values are taken as they are.
  */
+@Internal
 public final class SystemPlaceholders implements UnaryOperator<String> {
 
     /**

@@ -7,6 +7,7 @@ import com.google.api.gax.rpc.FixedTransportChannelProvider;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the subscribers of one node on shared gRPC connections and threads. Thread safe. */
+@Internal
 public final class SubscriberFactory {
     private final ScheduledExecutorService background = executor("pubsub-client-%d", 4);
 

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Map;
 import org.flowable.engine.impl.eventregistry.BpmnEventRegistryEventConsumer;
 import org.flowable.eventregistry.impl.DefaultInboundEventProcessor;
@@ -9,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Parts of the event registry that Pub/Sub channels do not call, because they correlate messages themselves. */
+@Internal
 public final class BypassedExtensions {
     /** Class names by consumer key: the CMMN engine may be absent. */
     static final Map<String, String> FLOWABLE_CONSUMERS = Map.of(

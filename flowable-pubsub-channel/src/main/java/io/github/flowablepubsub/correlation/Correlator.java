@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * where the channel says so: all its receivers, or none. Works within the running engine command: what it does is committed or
  * rolled back with that. The channel's filter is not asked: it has passed the message before.
  */
+@Internal
 public class Correlator {
 
     private final Receivers receivers;

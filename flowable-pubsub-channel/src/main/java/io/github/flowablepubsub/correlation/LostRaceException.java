@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Lane;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
 /** Somebody else was faster: a receiver moved on, or a row was changed, since the look-up. Rolls back; another look follows. */
+@Internal
 public final class LostRaceException extends FlowableException {
 
     private static final long serialVersionUID = 1L;

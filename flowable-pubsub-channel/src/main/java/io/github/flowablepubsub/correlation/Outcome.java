@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Triggered;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param awaited what wakes it if it waits; null when it was not looked up, or need not wait
  * @param receiverPending its receiver is there but not ready, so the message does not expire
  */
+@Internal
 public record Outcome(
         @Nullable Reason reason,
         String detail,

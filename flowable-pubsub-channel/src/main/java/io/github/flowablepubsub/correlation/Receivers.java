@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.EngineMapper;
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * Flowable's own consumer for BPMN, with look-up and delivery taken apart: so the number of matches is known before anything is
  * triggered. {@link CmmnReceivers} has what differs for cases. Used inside an engine command only.
  */
+@Internal
 public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     public Receivers(ProcessEngineConfigurationImpl engine) {

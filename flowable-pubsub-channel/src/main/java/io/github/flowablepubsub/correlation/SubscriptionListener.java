@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.AfterCommit;
 import io.github.flowablepubsub.inbox.MatchKeys;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import org.flowable.variable.api.event.FlowableVariableEvent;
  * The engine's half of guarantee "no missed wake-up": tells what messages may wait for, after its transaction committed. It never
  * writes in the user's thread: neither its time nor its connection nor a failure of ours is the user's.
  */
+@Internal
 public final class SubscriptionListener extends AbstractFlowableEventListener {
 
     public enum Kind {

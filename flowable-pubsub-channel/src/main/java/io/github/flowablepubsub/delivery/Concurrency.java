@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import java.util.OptionalInt;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
  * @param maxWorkers relay threads while process steps block
  * @param connections for all deliveries together, those with {@code policy.ack: afterCorrelation} included
  */
+@Internal
 public record Concurrency(int minWorkers, int maxWorkers, int connections) {
     public static final Concurrency NONE = new Concurrency(0, 0, 0);
 

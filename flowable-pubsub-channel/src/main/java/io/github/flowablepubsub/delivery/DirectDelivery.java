@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.LostRaceException;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers a message that has no row yet ({@code policy.ack: afterCorrelation}): one transaction locks its lane, inserts the row,
  * triggers the receivers and marks the row {@code DONE}. Whatever else happens rolls all of it back. Thread safe.
  */
+@Internal
 public record DirectDelivery(
         InboxTransactions transactions,
         ChannelRegistry channels,

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
@@ -11,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * Says what kind a failure is: by the plugin's own signals first, then by the app's classifier, then by {@link DatabaseFailures}. Thread
  * safe.
  */
+@Internal
 public record FailureJudge(FailureClassifier classifier) {
 
     private static final Logger log = LoggerFactory.getLogger(FailureJudge.class);

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.channel.MessageReader;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row has an event key only if the filter has passed its message. That is how the verdict reaches the delivery.
  */
+@Internal
 public final class KeyReader {
     private final MessageReader reader;
     private @Nullable String retainedAs;

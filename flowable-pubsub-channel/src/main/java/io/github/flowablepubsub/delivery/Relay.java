@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * Moves messages from the inbox into the engine: worker threads that take lanes, one thread that sweeps the table, one
  * that wakes waiting rows. Lanes that this node stored are offered directly and need no sweep.
  */
+@Internal
 public final class Relay {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.primitives.Longs;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.Receivers;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.InboxRow;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the deliveries that run on this node: counts blocked ones, reports stuck ones, and times them out. Thread safe. */
+@Internal
 public final class RunningDeliveries {
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
 

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -11,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Threads that outlive errors. A loop's own handler can fail too, for example when the heap is full while it logs. */
+@Internal
 public final class Workers {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);

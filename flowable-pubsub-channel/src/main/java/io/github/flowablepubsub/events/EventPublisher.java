@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.events;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * Tells listeners and measures what has happened. Whatever they do, the caller goes on: it never waits, and hears no exception.
  * Thread safe.
  */
+@Internal
 public final class EventPublisher {
 
     private static final Logger log = LoggerFactory.getLogger(EventPublisher.class);

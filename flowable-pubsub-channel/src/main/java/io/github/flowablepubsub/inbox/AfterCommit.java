@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import org.flowable.common.engine.impl.cfg.TransactionContext;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.cfg.standalone.StandaloneMybatisTransactionContext;
@@ -11,6 +12,7 @@ import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
  * Runs something when a plain engine's command has committed. Flowable's own transaction listeners would need a second connection
  * while the first is still held: with a small pool the engine's threads wait for each other.
  */
+@Internal
 public record AfterCommit(Runnable committed) implements CommandContextCloseListener {
 
     /** Runs the work once the running command has committed, in its thread; at once without a transaction. It must not throw. */

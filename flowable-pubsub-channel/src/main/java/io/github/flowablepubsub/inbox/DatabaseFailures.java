@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import static java.util.stream.Collectors.joining;
 
+import io.github.flowablepubsub.Internal;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What a failure says of the database. It is judged along its cause chain, since Flowable wraps what the database says in
  * {@code FlowableException}.
  */
+@Internal
 public final class DatabaseFailures {
 
     /** What to do when {@link #breaksConnection}. */

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the engine's own tables where its services can't answer: subscriptions, process variables and dead-letter jobs, as last
  * committed. Changes nothing there. Used inside an engine command; the SQL is in {@code EngineMapper.xml}.
  */
+@Internal
 public interface EngineMapper {
 
     // ---- subscriptions

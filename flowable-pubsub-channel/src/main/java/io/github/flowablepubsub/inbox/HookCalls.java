@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Set;
@@ -7,6 +8,7 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 
 /** Calls the application's hooks in the running transaction. Any failure is thrown as a {@link HookFailedException}. */
+@Internal
 public final class HookCalls {
 
     private HookCalls() {}

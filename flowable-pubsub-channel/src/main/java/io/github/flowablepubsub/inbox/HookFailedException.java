@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Throwables;
+import io.github.flowablepubsub.Internal;
 import org.flowable.common.engine.api.FlowableException;
 
 /** A hook of the application failed. The cause's message may quote a payload; this one's does not. */
+@Internal
 public final class HookFailedException extends FlowableException {
 
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import java.time.OffsetDateTime;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The way of a message through the inbox: stored, found by its due time, claimed under its lane's lock, changed, waiting and
  * opened again. Used inside an engine command; the SQL is in {@code InboxMapper.xml}.
  */
+@Internal
 public interface InboxMapper {
 
     // ---- storing, by MessageStore only

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.RowChange.WaitTimes;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param more the lane has another open row
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
+@Internal
 public record InboxRow(
         Long id,
         String channelKey,

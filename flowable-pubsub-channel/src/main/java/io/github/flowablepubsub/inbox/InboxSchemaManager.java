@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Splitter;
+import io.github.flowablepubsub.Internal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
  * two numbers of its own in {@code ACT_GE_PROPERTY}. The version names the oldest jar that can run on the tables. The revision
  * counts additive changes, which older jars ignore. {@code docs/api.md} describes how to add one.
  */
+@Internal
 public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {
 
     /** Released jars refuse a higher version, so raising it rules out rolling deploys and rollbacks. */

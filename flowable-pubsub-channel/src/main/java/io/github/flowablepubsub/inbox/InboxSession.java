@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import java.util.List;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -7,6 +8,7 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
 
 /** The statements on the inbox, within one running transaction. Must not leave it. */
+@Internal
 public final class InboxSession {
 
     private final DbSqlSession session;

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Throwables;
+import io.github.flowablepubsub.Internal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All statements go through MyBatis: in a plain engine a session that only saw raw JDBC writes commits them even when
  * the command fails.
  */
+@Internal
 public final class InboxTransactions {
 
     private static final String DATABASES = "io/github/flowablepubsub/db/databases.xml";

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Joiner;
 import com.google.common.hash.Hashing;
+import io.github.flowablepubsub.Internal;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * that a database refuses. A key that does not fit as it is keeps a readable beginning and gets the hash of the
  * whole, so that different keys stay different.
  */
+@Internal
 public final class Keys {
 
     /** Length of the key columns, in characters. */

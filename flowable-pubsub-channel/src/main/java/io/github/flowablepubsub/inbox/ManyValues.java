@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * element, whose properties are of the types that a {@link NewMessage} has. A query repeats its last placeholder. MyBatis' own
  * {@code foreach} parses all placeholders at each call, which was half of the time that storing took.
  */
+@Internal
 public final class ManyValues extends XMLLanguageDriver {
 
     @Override

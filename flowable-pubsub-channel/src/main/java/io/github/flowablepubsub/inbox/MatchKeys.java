@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Set;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Set;
  * @param configurations what a subscription that matches is known by: for events the engine's hash of its correlation, or
  *     {@link #ANY}
  */
+@Internal
 public record MatchKeys(String key, Set<String> configurations) {
 
     /** What a subscription without correlation is known by: it takes every message of the event. */

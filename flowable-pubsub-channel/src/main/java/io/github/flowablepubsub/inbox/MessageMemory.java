@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Bounds the bytes of message bodies that one stage of a node works on at once, over all channels. Parsers and JDBC drivers copy a
  * body several times, so a few large ones can fill a heap. A body above the limit goes alone. Thread safe.
  */
+@Internal
 public final class MessageMemory {
     /** Bodies up to this size are not counted, so they never wait for large ones. */
     public static final int SMALL = 256 * 1024;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMapper.Holder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Stores messages, each once. Thread safe. */
+@Internal
 public final class MessageStore {
 
     /** How many messages may be stored together: more would be too many parameters for a statement. */

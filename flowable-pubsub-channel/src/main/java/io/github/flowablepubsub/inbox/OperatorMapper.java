@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What operators see of the inbox, what metrics and dead-letter jobs need to know of it, and how finished rows are removed. Looking
  * reads no bodies but where it is said, and locks nothing. Used inside an engine command; the SQL is in {@code OperatorMapper.xml}.
  */
+@Internal
 public interface OperatorMapper {
 
     // ---- looking at messages

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param alarm the row has waited longer than {@code policy.buffer.alarmAfter}: this change raises the alarm, once
  * @param awaited what it waits for; null when nothing that comes wakes it
  */
+@Internal
 public record RowChange(
         MessageState state,
         @Nullable Reason reason,

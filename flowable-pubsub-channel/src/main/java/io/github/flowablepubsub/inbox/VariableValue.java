@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param number counts for the types {@code integer}, {@code long} and {@code boolean} (1 is true)
  * @param decimal counts for the type {@code double}
  */
+@Internal
 public record VariableValue(String type, @Nullable String text, @Nullable Long number, @Nullable Double decimal) {
 
     /** Longer texts the engine keeps elsewhere, and compares nowhere. */

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ActionMapper;
@@ -50,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>A message that is parked gets its job in the same transaction. What plain SQL does to a row, its job follows: every few
  * seconds the ids of both are compared, a page at a time, by any number of nodes. Thread safe.
  */
+@Internal
 public final class DeadLetterJobs {
 
     /** Type of the handler that runs a moved job. */

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.base.Strings;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
  * chosen. Each is a transaction of its own, and changes a message only if it still is as the operator saw it. One that is open or
  * waits is changed under the lock of its lane only, so never while it is in work. Thread safe.
  */
+@Internal
 public record MessageRepair(
         InboxTransactions transactions,
         ChannelRegistry channels,

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.base.Ticker;
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
  * transaction each, and passes by what another transaction holds, so any number of nodes may do it at the same time. Unfinished
  * messages are never touched. Thread safe.
  */
+@Internal
 public final class Retention {
 
     /** Rows of one transaction. */

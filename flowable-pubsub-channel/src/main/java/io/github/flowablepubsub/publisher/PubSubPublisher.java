@@ -7,6 +7,7 @@ import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.common.collect.Comparators;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.connection.Connections;
@@ -30,6 +31,7 @@ import org.slf4j.event.Level;
  * Publishes messages one by one and waits for the confirmation of each. The client library's own publisher collects messages in
  * the background; here a job waits for each, and one that has failed must not be sent later behind its back.
  */
+@Internal
 public final class PubSubPublisher {
 
     private static final Logger log = LoggerFactory.getLogger(PubSubPublisher.class);

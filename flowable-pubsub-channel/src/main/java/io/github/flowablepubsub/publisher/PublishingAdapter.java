@@ -2,6 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.AttributeRules;
 import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * Publishes the events of one outbound channel. Returns when Pub/Sub has confirmed the message, so that the job that sends it is
  * done, or fails and is tried again by the engine.
  */
+@Internal
 public final class PublishingAdapter implements OutboundEventChannelAdapter<Object> {
 
     private static final Logger log = LoggerFactory.getLogger(PublishingAdapter.class);

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.publisher;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.MessageKeys;
 import java.util.Objects;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * The engine's job that sends an event, with an id for the event that stays the same however often the job is tried, moved or
  * repaired. So a receiver recognises an event that was published, but whose job did not commit.
  */
+@Internal
 public record SendEventJobHandler(JobHandler job) implements JobHandler {
 
     private static final Logger log = LoggerFactory.getLogger(SendEventJobHandler.class);

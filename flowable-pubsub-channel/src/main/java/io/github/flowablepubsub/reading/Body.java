@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 
 /** The body of one message. Decoded on demand, and only as far as needed. Not thread safe. */
+@Internal
 public abstract class Body {
     Body() {}
 

@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Arrays;
 
 /** The UTF-8 byte-order mark, which Windows tools write. */
+@Internal
 public final class ByteOrderMark {
     private static final byte[] MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 

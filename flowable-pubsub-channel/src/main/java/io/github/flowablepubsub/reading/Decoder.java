@@ -2,12 +2,14 @@ package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.google.common.base.Utf8;
+import io.github.flowablepubsub.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** Opens the bodies of one format. Thread safe. */
 @FunctionalInterface
+@Internal
 public interface Decoder {
 
     /** Opens a body; it is parsed when it is first used. */

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Converts values exactly to the types that event definitions declare. Flowable reads a text, or too large a number, as 0, and the
  * instance that waits for 0 gets the message.
  */
+@Internal
 public final class FieldTypes {
     private static final Set<String> STANDARD = Set.of("string", "integer", "long", "double", "boolean", "json");
 

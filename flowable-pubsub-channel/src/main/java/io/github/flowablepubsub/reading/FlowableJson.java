@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.google.common.base.Throwables;
+import io.github.flowablepubsub.Internal;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
@@ -22,6 +23,7 @@ import org.flowable.eventregistry.model.EventModel;
 import org.jspecify.annotations.Nullable;
 
 /** All reflection over what differs between Flowable 7 with Jackson 2 and Flowable 8 with Jackson 3. */
+@Internal
 public final class FlowableJson {
 
     /** Expanding a larger exponent would stall whoever calculates with the number. */

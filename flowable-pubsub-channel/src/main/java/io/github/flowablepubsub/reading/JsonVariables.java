@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.variable.service.impl.persistence.entity.TransientVariableInstance;
 
 /** Guards {@code json} fields against the process engine, which by default loads the decimals of a variable as doubles. */
+@Internal
 public final class JsonVariables {
     private static final String PROBE = "1.123456789012345678";
 

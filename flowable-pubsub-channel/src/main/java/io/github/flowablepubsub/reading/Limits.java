@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
+
 /** Bounds the time and memory that reading one body takes. */
+@Internal
 public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxInflatedBytes) {
 
     /** For content that the application already holds in memory. */

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param path JSON pointer or XPath; empty for the top level
  * @param child name to look up under the path; null for the value at the path itself
  */
+@Internal
 public record Location(String path, @Nullable String child) {
     /** The value at a path. */
     public static Location at(String path) {

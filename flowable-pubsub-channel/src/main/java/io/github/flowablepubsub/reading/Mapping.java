@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Map;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param root path under which fields are looked up by name; empty for the top level
  * @param fields by field name: a path from the top of the body, or {@code attribute:NAME}
  */
+@Internal
 public record Mapping(String root, Map<String, String> fields) {
 
     /** Every field is at the top level, under its own name. */

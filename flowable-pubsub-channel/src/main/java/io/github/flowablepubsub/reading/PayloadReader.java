@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one event from the attributes and the body of one message. */
+@Internal
 public final class PayloadReader {
     private final EventModel event;
     private final Mapping mapping;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param revisions by revision ID; {@code *} stands for all others
  * @param defaultEncoding for messages that name none
  */
+@Internal
 public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisions, String defaultEncoding)
         implements Decoder {
     private static final String ENCODING = "googclient_schemaencoding";

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import org.flowable.common.engine.impl.util.ReflectUtil;
 import org.jspecify.annotations.Nullable;
 
 /** One revision of the schema of a topic. Loading one throws {@link IllegalArgumentException} with cause and fix. */
+@Internal
 public abstract class TopicSchema {
     TopicSchema() {}
 

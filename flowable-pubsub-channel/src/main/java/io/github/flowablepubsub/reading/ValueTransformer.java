@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.reading;
 
+import io.github.flowablepubsub.Internal;
 import java.util.Objects;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the application's JsonPayloadValueTransformer. */
+@Internal
 public final class ValueTransformer {
     @FunctionalInterface
     interface Conversion {

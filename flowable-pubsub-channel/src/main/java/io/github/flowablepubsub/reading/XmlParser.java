@@ -1,5 +1,4 @@
 package io.github.flowablepubsub.reading;
-import java.util.Objects;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -7,6 +6,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.common.collect.Sets;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.MessageReader;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * Has a consumer for each subscription of the channels that this node knows. Consumers start when the node starts, not before:
  * the engine must be ready.
  */
+@Internal
 public final class ConsumerManager implements ChannelRegistry.Listener {
 
     private static final Logger log = LoggerFactory.getLogger(ConsumerManager.class);

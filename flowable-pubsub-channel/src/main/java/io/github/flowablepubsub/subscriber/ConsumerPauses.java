@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Which channels this node does not pull for now, and why. Their messages stay in Pub/Sub. Thread safe. */
+@Internal
 public final class ConsumerPauses {
     /** Between two calls of {@link #refresh()}. */
     public static final Duration INTERVAL = Duration.ofSeconds(2);

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
@@ -29,6 +30,7 @@ import org.springframework.lang.Nullable;
  */
 @WebEndpoint(id = InboxEndpoint.ID)
 @SuppressWarnings("deprecation") // of the annotation, in Spring 7
+@Internal
 public class InboxEndpoint {
 
     static final String ID = "pubsubinbox";
