@@ -22,9 +22,9 @@ public record ChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
         @Property(value = "Direction of the channel.", required = true, words = "inbound") String channelType,
         @Property(value = "Kind of the channel.", required = true, words = PubSubInboundChannelModel.TYPE) String type,
-        @Property(value = "Name for people.", text = Property.Text.FREE) @Nullable String name,
-        @Property(value = "Description for people.", text = Property.Text.FREE) @Nullable String description,
-        @Property(value = "Category for people.", text = Property.Text.FREE) @Nullable String category,
+        @Property(value = "Display name.", text = Property.Text.FREE) @Nullable String name,
+        @Property(value = "Description, for display only.", text = Property.Text.FREE) @Nullable String description,
+        @Property(value = "Category, for display only.", text = Property.Text.FREE) @Nullable String category,
         @Property("Free for your own use.") @Nullable Object extension,
         @Property(
                         value = "Pub/Sub subscription to read from; a short name belongs to the app's own project.",

@@ -15,9 +15,9 @@ public record OutboundChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
         @Property(value = "Direction of the channel.", required = true, words = "outbound") String channelType,
         @Property(value = "Kind of the channel.", required = true, words = PubSubInboundChannelModel.TYPE) String type,
-        @Property("Name for people.") @Nullable String name,
-        @Property("Description for people.") @Nullable String description,
-        @Property("Category for people.") @Nullable String category,
+        @Property("Display name.") @Nullable String name,
+        @Property("Description, for display only.") @Nullable String description,
+        @Property("Category, for display only.") @Nullable String category,
         @Property("Free for your own use.") @Nullable Object extension,
         @Property(
                         value = "Pub/Sub topic to publish to; a short name belongs to the app's own project.",

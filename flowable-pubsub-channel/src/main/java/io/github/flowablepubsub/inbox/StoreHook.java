@@ -19,7 +19,7 @@ public interface StoreHook {
     /**
      * Called after the rows were inserted.
      *
-     * @param messages new messages of one channel, in order and without duplicates; those with a {@link NewMessage#reason()} are parked
+     * @param messages new messages of one channel, in order and without duplicates; those with a {@link NewMessage#reason()} are parked or filtered
      * @param connection of the running transaction; do not commit, roll back or close it
      * @throws Exception rolls back. A database outage is retried; otherwise the batch is split, and the failing message is nacked
      */

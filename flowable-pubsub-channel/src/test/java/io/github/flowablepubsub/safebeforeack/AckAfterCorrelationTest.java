@@ -172,7 +172,8 @@ class AckAfterCorrelationTest {
             assertThat(lines.all())
                     .filteredOn(line -> line.startsWith("WARN") && line.contains("channel schlecht"))
                     .filteredOn(line -> !line.contains("does not fit channel")) // told once, whenever it is read
-                    .hasSize(2)
+                    .hasSize(3)
+                    .anyMatch(line -> line.contains("lacks fields"))
                     .anyMatch(line -> line.contains("nacked as UNREADABLE"))
                     .anyMatch(line -> line.contains("nacked as NO_CORRELATION_VALUE"));
             assertThat(lines.all())

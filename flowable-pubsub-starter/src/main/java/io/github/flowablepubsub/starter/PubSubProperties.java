@@ -137,7 +137,7 @@ public record PubSubProperties(
      * @param enabled whether this node correlates messages; false for a node that only stores
      * @param threads messages delivered at the same time, each with a database connection; 1 to 256. If it is not set, the relay
      *     grows from the default to two thirds of the connection pool while process steps block
-     * @param sweepInterval pause between looks at the table when this node is idle; 100 ms to 1 h
+     * @param sweepInterval polling interval for the inbox table when this node is idle; 100 ms to 1 h
      * @param stuckAfter time after which a running delivery is reported as stuck
      * @param deliveryTimeout time after which a running delivery is interrupted and counts as failed; 0 for never
      */

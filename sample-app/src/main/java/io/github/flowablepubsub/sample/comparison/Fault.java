@@ -3,7 +3,7 @@ package io.github.flowablepubsub.sample.comparison;
 /** What goes wrong. */
 enum Fault {
     KILLED("The app is killed in the middle of the message"),
-    DATABASE_AWAY("The database is away for minutes"),
+    DATABASE_AWAY("The database is down for minutes"),
     EARLY("The message comes a minute before its order"),
     DAY_EARLY("The message comes a day before its order"),
     DUPLICATE("The message comes twice"),
