@@ -6,7 +6,6 @@ import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,14 +38,14 @@ final class LaneQueue {
     /** Empty lanes in a row that show a channel's queue to be stale, as after a backlog was discarded by SQL. */
     private static final int STALE_AFTER = 20;
 
-    /** Expiry takes one worker at a time, unless that one needs longer than this. */
-    private static final Duration EXPIRY_PATIENCE = Duration.ofMillis(100);
+    /** Expiry and a stale backlog take one worker at a time, unless that one needs longer than this. */
+    private static final Duration BULK_PATIENCE = Duration.ofMillis(100);
 
     private final int capacity;
     private final Admission admission;
     private final Multiset<ChannelId> emptyInARow = HashMultiset.create();
-    private @Nullable Lane expiring;
-    private long expiringSince;
+    private @Nullable Lane bulkLane;
+    private long bulkSince;
 
     /** Among equals the first channel comes next. */
     private final Map<ChannelId, ReadyLanes> ready = new LinkedHashMap<>();
@@ -137,7 +136,7 @@ final class LaneQueue {
             } else if (left <= 0) {
                 return null;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, readyCount > 0 ? Math.min(wait, EXPIRY_PATIENCE.toNanos()) : wait);
+            TimeUnit.NANOSECONDS.timedWait(this, readyCount > 0 ? Math.min(wait, BULK_PATIENCE.toNanos()) : wait);
         }
     }
 
@@ -148,13 +147,24 @@ final class LaneQueue {
     }
 
     private synchronized @Nullable ChannelId nextChannel() {
-        boolean mayExpire = expiring == null || System.nanoTime() - expiringSince > EXPIRY_PATIENCE.toNanos();
-        return ready.entrySet().stream()
-                .filter(lanes -> mayExpire || lanes.getValue().next() != Priority.EXPIRY)
-                .map(Map.Entry::getKey)
-                .filter(channel -> admission.admits(channel, working.count(channel), working.size()))
-                .min(Comparator.comparingInt(working::count))
-                .orElse(null);
+        boolean mayTakeBulk = bulkLane == null || System.nanoTime() - bulkSince > BULK_PATIENCE.toNanos();
+        ChannelId next = null;
+        for (Map.Entry<ChannelId, ReadyLanes> lanes : ready.entrySet()) {
+            int workers = working.count(lanes.getKey());
+            if ((next == null || workers < working.count(next))
+                    && (mayTakeBulk || !isBulk(lanes.getKey(), lanes.getValue()))
+                    && admission.admits(lanes.getKey(), workers, working.size())) {
+                next = lanes.getKey();
+            }
+        }
+        return next;
+    }
+
+    /** Whether the channel's next lane is expired, or probably empty. */
+    private boolean isBulk(ChannelId channel, ReadyLanes lanes) {
+        Priority next = lanes.next();
+        return next == Priority.EXPIRY
+                || (next == Priority.BACKLOG && !lanes.hasFresh() && emptyInARow.count(channel) > STALE_AFTER);
     }
 
     /** Notes whether a lane that was taken had an open message. */
@@ -162,18 +172,18 @@ final class LaneQueue {
         if (!empty) {
             emptyInARow.setCount(channel, 0);
         } else if (emptyInARow.add(channel, 1) == STALE_AFTER && ready.containsKey(channel)) {
-            ready.get(channel).demoteFresh();
+            ready.get(channel).demoteFresh(STALE_AFTER);
         }
     }
 
     private synchronized Lane poll(ChannelId channel) {
         working.add(channel);
         ReadyLanes lanes = Objects.requireNonNull(ready.remove(channel));
-        boolean expiry = lanes.next() == Priority.EXPIRY;
+        boolean bulk = isBulk(channel, lanes);
         Lane lane = lanes.remove();
-        if (expiry) {
-            expiring = lane;
-            expiringSince = System.nanoTime();
+        if (bulk) {
+            bulkLane = lane;
+            bulkSince = System.nanoTime();
         }
         if (lanes.size() > 0) {
             ready.put(channel, lanes);
@@ -204,13 +214,13 @@ final class LaneQueue {
      */
     synchronized void release(Lane lane, @Nullable Duration next) {
         working.remove(lane.channel());
-        boolean wasExpiring = lane.equals(expiring);
-        if (wasExpiring) {
-            expiring = null;
+        boolean wasBulk = lane.equals(bulkLane);
+        if (wasBulk) {
+            bulkLane = null;
         }
         boolean offered = statuses.remove(lane) == Status.RUNNING_AND_OFFERED;
         if (!closed && (offered || (next != null && next.isZero()))) {
-            enqueue(lane, wasExpiring && !offered ? Priority.EXPIRY : Priority.FRESH);
+            enqueue(lane, wasBulk && !offered ? Priority.BACKLOG : Priority.FRESH);
         } else if (next != null) {
             offerAfter(lane, next);
         }

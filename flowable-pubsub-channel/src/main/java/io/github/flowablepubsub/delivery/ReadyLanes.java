@@ -2,6 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.inbox.Lane;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -51,14 +52,23 @@ final class ReadyLanes {
         return lane;
     }
 
-    /** Lanes that are offered from now on go before those that are here. */
-    void demoteFresh() {
-        of(Priority.BACKLOG).addAll(of(Priority.FRESH));
-        of(Priority.FRESH).clear();
+    /** Moves all but the newest fresh lanes to the backlog, so that later offers go before them. */
+    void demoteFresh(int keep) {
+        Iterator<Lane> oldest = of(Priority.FRESH).iterator();
+        for (int left = of(Priority.FRESH).size(); left > keep; left--) {
+            of(Priority.BACKLOG).add(oldest.next());
+            oldest.remove();
+        }
+    }
+
+    boolean hasFresh() {
+        return !of(Priority.FRESH).isEmpty();
     }
 
     int size() {
-        return byPriority.values().stream().mapToInt(Set::size).sum();
+        return of(Priority.FRESH).size()
+                + of(Priority.BACKLOG).size()
+                + of(Priority.EXPIRY).size();
     }
 
     private Set<Lane> of(Priority priority) {

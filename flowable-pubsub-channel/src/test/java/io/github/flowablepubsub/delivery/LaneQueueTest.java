@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,14 +26,24 @@ class LaneQueueTest {
 
     private final LaneQueue queue = new LaneQueue(2);
 
+    /** Not the common pool: it may have a single thread, which a waiting take would keep. */
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
     private CompletableFuture<Lane> takeLater() {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return queue.take();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return queue.take();
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                threads);
     }
 
     @Test
@@ -70,13 +84,15 @@ class LaneQueueTest {
     void whoeverWaitsForFewerLanesHearsOfThem() throws InterruptedException {
         queue.offer(A);
         queue.offer(B);
-        CompletableFuture<Void> fewer = CompletableFuture.runAsync(() -> {
-            try {
-                queue.awaitReadyBelow(2, Duration.ofMinutes(1));
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        CompletableFuture<Void> fewer = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        queue.awaitReadyBelow(2, Duration.ofMinutes(1));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                threads);
         TimeUnit.MILLISECONDS.sleep(100); // it waits by then
         assertThat(fewer).isNotDone();
         queue.take();
@@ -141,9 +157,15 @@ class LaneQueueTest {
 
     @Test
     void aFreshLanePassesAQueueThatTurnsOutStale() throws InterruptedException {
-        queue.offer(A);
-        IntStream.range(0, 30).forEach(i -> queue.visited(CHANNEL, true));
-        queue.offer(B);
-        assertThat(queue.take()).isEqualTo(B);
+        LaneQueue large = new LaneQueue(2000);
+        IntStream.range(0, 1000).forEach(i -> large.offer(new Lane(CHANNEL, "stale" + i)));
+        large.offer(A);
+        IntStream.range(0, 30).forEach(i -> large.visited(CHANNEL, true));
+        large.offer(B);
+        List<Lane> first = new ArrayList<>();
+        while (first.size() < 30) {
+            first.add(large.take());
+        }
+        assertThat(first).contains(A, B);
     }
 }
