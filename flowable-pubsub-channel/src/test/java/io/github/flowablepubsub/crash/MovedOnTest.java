@@ -43,7 +43,8 @@ class MovedOnTest {
                     ? afterLookUp.getAndSet(null)
                     : null;
             if (once != null) {
-                CompletableFuture.runAsync(once).join();
+                CompletableFuture.runAsync(once, task -> new Thread(task).start())
+                        .join();
             }
         };
         try (Setting setting = new Setting(TestDatabase.H2)) {

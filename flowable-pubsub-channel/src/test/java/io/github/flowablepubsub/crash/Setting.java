@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.apache.ibatis.datasource.pooled.PooledDataSource;
 
 /** One test's server, database and nodes; closes what it started, the latest first. */
 final class Setting implements AutoCloseable {
@@ -40,9 +41,14 @@ final class Setting implements AutoCloseable {
     }
 
     CrashNode node(String name, CrashNode.Role role, InterceptedDataSource.Interceptor interceptor) {
-        CrashNode node = CrashNode.start(
-                name, server.endpoint(), database, InterceptedDataSource.wrap(database.pool(name), interceptor), role);
-        opened.push(node::close);
+        PooledDataSource pool = database.pool(name);
+        CrashNode node =
+                CrashNode.start(name, server.endpoint(), database, InterceptedDataSource.wrap(pool, interceptor), role);
+        opened.push(() -> {
+            node.pubsub.stop();
+            pool.forceCloseAll(); // closing the engine must not meet an idle connection that a test has cut
+            node.close();
+        });
         return node;
     }
 

@@ -11,6 +11,8 @@ import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -18,12 +20,23 @@ import org.springframework.context.support.GenericApplicationContext;
 public final class SpringBootHost implements Host {
     @Override
     public Running start(ProcessEngineConfigurationImpl wanted, PubSubEngineConfigurator plugin) {
+        // Spring Boot would reset Logback, and with it the appenders through which tests read the log.
+        LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+        logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
+        logging.setLogLevel("io.github.flowablepubsub", LogLevel.INFO);
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
+        try {
+            return run(wanted, plugin);
+        } finally {
+            System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
+        }
+    }
+
+    private static Running run(ProcessEngineConfigurationImpl wanted, PubSubEngineConfigurator plugin) {
         ConfigurableApplicationContext context = new SpringApplicationBuilder(TestApp.App.class)
                 .web(WebApplicationType.NONE)
                 .properties(
                         "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "logging.level.io.github.flowablepubsub=info",
                         "flowable.check-process-definitions=false",
                         "flowable.eventregistry.deploy-resources=false",
                         "flowable.cmmn.deploy-resources=false",
