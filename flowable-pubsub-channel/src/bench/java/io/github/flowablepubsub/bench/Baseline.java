@@ -26,12 +26,16 @@ final class Baseline {
                         .toURI())
                 .toString();
         List<String> current = classPath();
+        List<String> earlier = current.stream()
+                .map(entry -> entry.equals(ours) ? jar.toString() : entry)
+                .toList();
+        if (benchmark.equals("relay")) {
+            PairedRelayBench.compare(
+                    jvm(benchmark, earlier, PairedRelayBench.class), jvm(benchmark, current, PairedRelayBench.class));
+            return;
+        }
         System.out.println("\n#### baseline " + jar.getFileName());
-        run(
-                benchmark,
-                current.stream()
-                        .map(entry -> entry.equals(ours) ? jar.toString() : entry)
-                        .toList());
+        run(benchmark, earlier);
         System.out.println("\n#### this build");
         run(benchmark, current);
     }
@@ -48,15 +52,19 @@ final class Baseline {
     }
 
     private static void run(String benchmark, List<String> classPath) throws IOException, InterruptedException {
+        if (jvm(benchmark, classPath, Bench.class).inheritIO().start().waitFor() != 0) {
+            throw new IllegalStateException(benchmark + " failed");
+        }
+    }
+
+    private static ProcessBuilder jvm(String benchmark, List<String> classPath, Class<?> main) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("bench.") && !name.equals("bench.baseline"))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(List.of(
-                "-Dbench=" + benchmark, "-cp", String.join(File.pathSeparator, classPath), Bench.class.getName()));
-        if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
-            throw new IllegalStateException(benchmark + " failed");
-        }
+        command.addAll(
+                List.of("-Dbench=" + benchmark, "-cp", String.join(File.pathSeparator, classPath), main.getName()));
+        return new ProcessBuilder(command);
     }
 }

@@ -16,7 +16,7 @@ final class RelayBench {
     private static final double TARGET = 1;
 
     /** Messages that are not counted: for so long the JVM compiles our code, Flowable's for 5,000. */
-    private static final int WARM_UP = 15_000;
+    static final int WARM_UP = Settings.number("warmUp", 15_000);
 
     private RelayBench() {}
 
@@ -91,7 +91,7 @@ final class RelayBench {
                 verdict);
     }
 
-    private static double ours(
+    static double ours(
             Db db, Node node, List<String> orders, AtomicReference<Side.Countdown> current, Counting counting)
             throws Exception {
         orders.parallelStream().forEach(node::startOrder);
