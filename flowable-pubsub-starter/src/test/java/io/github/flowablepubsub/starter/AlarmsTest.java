@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
+import org.flowable.eventregistry.api.EventRepositoryService;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -91,7 +92,10 @@ class AlarmsTest {
             app.getBean(RepositoryService.class)
                     .createDeployment()
                     .addString("p.bpmn20.xml", FAILING)
-                    .addString(
+                    .deploy();
+            app.getBean(EventRepositoryService.class)
+                    .createDeployment()
+                    .addChannelDefinition(
                             "out.channel",
                             "{\"key\": \"out\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"out\"}")
                     .deploy();
