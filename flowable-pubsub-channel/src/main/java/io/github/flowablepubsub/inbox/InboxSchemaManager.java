@@ -185,6 +185,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     /** Stops at the first failure. Flowable would continue, and so record a step that is incomplete. */
     private void upgrade(String resourceName, String script) {
         logger.info("Upgrading the Pub/Sub channel's tables with {}", resourceName);
+        lockInbox();
         for (String sql : Splitter.on(';').trimResults().omitEmptyStrings().split(script.replaceAll("(?m)^--.*", ""))) {
             try (Statement statement =
                     getDatabaseConfiguration().getConnection().createStatement()) {
@@ -199,6 +200,24 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
                 }
                 logger.info("Already applied: {}", sql);
             }
+        }
+    }
+
+    /**
+     * PostgreSQL runs all scripts in one transaction. Going from the share lock of a new index to the exclusive lock of a new column
+     * would deadlock with deliveries on other nodes, so the strongest lock comes first.
+     */
+    private void lockInbox() {
+        var database = getDatabaseConfiguration();
+        try (Statement statement = database.getConnection().createStatement()) {
+            if (database.getDatabaseType().equals("postgres")
+                    && !database.getConnection().getAutoCommit()) {
+                statement.execute(
+                        "lock table " + database.getDatabaseTablePrefix() + TABLE + " in access exclusive mode");
+            }
+        } catch (SQLException e) {
+            throw new FlowableException(
+                    "Can't lock " + TABLE + " for its upgrade. End long transactions on it, and start again", e);
         }
     }
 }
