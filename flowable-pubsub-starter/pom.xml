@@ -244,6 +244,7 @@
             <include>**/quickstart/*Test.java</include>
             <include>**/DatabaseOutageTest.java</include>
             <include>**/DirectOutageTest.java</include>
+            <include>**/DuplicateCountTest.java</include>
             <include>**/FailuresTest.java</include>
             <include>**/HarmfulMessageTest.java</include>
             <include>**/LongOutageTest.java</include>

@@ -33,11 +33,13 @@ public interface InboxMapper {
 
     int insert(@Param("many") List<NewMessage> messages);
 
-    /** Locks those of these messages that nobody else holds; returns the ids of their rows. */
-    List<Long> lockMessages(ChannelId channel, Collection<String> messageIds);
+    /** Locks those of these messages that nobody else holds. */
+    List<Locked> lockMessages(ChannelId channel, Collection<String> messageIds);
 
-    /** Counts a redelivery of each of these rows, which are locked. */
-    int countDuplicates(Collection<Long> ids);
+    record Locked(Long id, String messageId) {}
+
+    /** Counts so many redeliveries on each of these rows, which are locked. */
+    int countDuplicates(Collection<Long> ids, int copies);
 
     /**
      * A deduplication key, and the message that holds it. It is free when the message's row is gone, was finished longer ago than the

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMapper.Holder;
 import java.time.Duration;
@@ -97,7 +99,7 @@ public final class MessageStore {
                     .filter(message -> message.state() == MessageState.PARKED)
                     .toList());
             if (!parked.isEmpty()) {
-                session.inbox().lockMessages(channel, parked).forEach(row -> session.parked(row, true));
+                session.inbox().lockMessages(channel, parked).forEach(row -> session.parked(row.id(), true));
             }
             return result;
         });
@@ -295,13 +297,27 @@ public final class MessageStore {
     }
 
     /**
-     * Counts redeliveries on their rows. A row that is being correlated right now is passed by: the count is for people,
-     * and nothing waits for it.
+     * Counts redeliveries on their rows, and waits for no lock.
+     *
+     * @param messageIds once for each copy; at most {@link #MAX_BATCH} different ones
+     * @return the copies that were not counted, because another transaction holds their row
      */
-    public void countDuplicates(ChannelId channel, Collection<String> messageIds) {
-        transactions.call(session -> {
-            List<Long> rows = session.inbox().lockMessages(channel, messageIds);
-            return rows.isEmpty() ? 0 : session.inbox().countDuplicates(rows);
+    public Multiset<String> countDuplicates(ChannelId channel, Collection<String> messageIds) {
+        return transactions.call(session -> {
+            InboxMapper inbox = session.inbox();
+            Multiset<String> left = HashMultiset.create(messageIds);
+            Map<Integer, List<Long>> rowsByCopies = new HashMap<>();
+            for (InboxMapper.Locked row : inbox.lockMessages(channel, Set.copyOf(left.elementSet()))) {
+                int copies = left.setCount(row.messageId(), 0);
+                rowsByCopies.computeIfAbsent(copies, any -> new ArrayList<>()).add(row.id());
+            }
+            rowsByCopies.forEach((copies, rows) -> inbox.countDuplicates(rows, copies));
+            if (!left.isEmpty()) {
+                left.retainAll(inbox.known(channel, Set.copyOf(left.elementSet())).stream()
+                        .map(InboxMapper.Known::messageId)
+                        .collect(Collectors.toSet()));
+            }
+            return left;
         });
     }
 }

@@ -36,11 +36,13 @@ abstract class MessageIntake {
     final AtomicLong duplicates = new AtomicLong();
     final AtomicLong nacked = new AtomicLong();
     volatile @Nullable Instant lastMessage;
+    private final DuplicateCounter duplicateCounter;
 
     MessageIntake(ChannelId channel, ConsumerManager.Shared shared) {
         this.channel = channel;
         this.shared = shared;
         this.converter = new MessageConverter(shared.store());
+        this.duplicateCounter = new DuplicateCounter(channel, shared.store(), shared.scheduler());
     }
 
     /** Takes a message over from the client's thread. */
@@ -104,11 +106,7 @@ abstract class MessageIntake {
 
     private void countDuplicates(List<String> messageIds) {
         log.debug("{} duplicates of messages of channel {} acked: {}", messageIds.size(), channel, messageIds);
-        try {
-            shared.store().countDuplicates(channel, messageIds);
-        } catch (RuntimeException e) {
-            log.debug("Can't count duplicates on their rows; they are in the metrics only", e);
-        }
+        duplicateCounter.count(messageIds);
     }
 
     private void count(int newMessages, int duplicateMessages) {

@@ -44,15 +44,15 @@
         where ID_ = #{id}
     </update>
 
-    <select id="lockMessages" resultType="long" flushCache="true">
-        select ID_ from ${prefix}FLW_PUBSUB_INBOX
+    <select id="lockMessages" resultType="io.github.flowablepubsub.inbox.InboxMapper$Locked" flushCache="true">
+        select ID_, MESSAGE_ID_ from ${prefix}FLW_PUBSUB_INBOX
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and MESSAGE_ID_ in
         <foreach collection="messageIds" item="id" open="(" separator="," close=")">#{id}</foreach>
         order by ID_ for update skip locked
     </select>
 
     <update id="countDuplicates">
-        update ${prefix}FLW_PUBSUB_INBOX set DUPLICATES_ = DUPLICATES_ + 1 where ID_ in
+        update ${prefix}FLW_PUBSUB_INBOX set DUPLICATES_ = DUPLICATES_ + #{copies} where ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 

@@ -61,7 +61,7 @@ interface DedupContract {
         bench().store.countDuplicates(channel, again.duplicateIds());
         assertThat(rows(channel)).singleElement().satisfies(row -> {
             assertThat(row.state()).isEqualTo("OPEN");
-            assertThat(row.duplicates()).isEqualTo(1);
+            assertThat(row.duplicates()).isEqualTo(2);
         });
         assertThat(keys(channel)).containsExactly("k");
         ChannelId other = bench().newChannel();

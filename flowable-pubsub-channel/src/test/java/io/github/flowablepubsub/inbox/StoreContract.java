@@ -118,7 +118,8 @@ interface StoreContract {
             return changed;
         });
         await(locked);
-        bench().store.countDuplicates(channel, List.of("1", "2", "3"));
+        assertThat(bench().store.countDuplicates(channel, List.of("1", "2", "3")))
+                .containsExactly("1");
         release.countDown();
         assertThat(work.get(20, TimeUnit.SECONDS)).isEqualTo(1);
         assertThat(rows(channel)).extracting(InboxTable.Row::duplicates).containsExactly(0, 1);
@@ -213,5 +214,15 @@ interface StoreContract {
                 "event",
                 InboxBench.NOON.plus(Duration.ofMillis(millis)),
                 body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    default void eachCopyInABatchIsCounted() {
+        ChannelId channel = bench().newChannel();
+        bench().store(
+                        channel,
+                        List.of(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "key")));
+        bench().store.countDuplicates(channel, List.of("1", "2", "1", "1"));
+        assertThat(rows(channel)).extracting(InboxTable.Row::duplicates).containsExactly(3, 1);
     }
 }

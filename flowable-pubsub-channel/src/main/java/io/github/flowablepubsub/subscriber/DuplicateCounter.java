@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.subscriber;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.MessageStore;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts acked duplicates on their rows. Receiving never waits for a locked row: its copies are counted later. Thread safe. */
+final class DuplicateCounter {
+
+    private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
+
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private final ChannelId channel;
+    private final MessageStore store;
+    private final ScheduledExecutorService scheduler;
+
+    /** Message ids, once for each copy. */
+    private Multiset<String> postponed = HashMultiset.create();
+
+    DuplicateCounter(ChannelId channel, MessageStore store, ScheduledExecutorService scheduler) {
+        this.channel = channel;
+        this.store = store;
+        this.scheduler = scheduler;
+    }
+
+    /** A failure is not retried, as its commit may have gone through. */
+    void count(Collection<String> messageIds) {
+        try {
+            for (List<String> batch : Iterables.partition(messageIds, MessageStore.MAX_BATCH)) {
+                postpone(store.countDuplicates(channel, batch));
+            }
+        } catch (RuntimeException e) {
+            log.debug("Can't count duplicates on their rows; they are in the metrics only", e);
+        }
+    }
+
+    private synchronized void postpone(Multiset<String> copies) {
+        if (postponed.isEmpty() && !copies.isEmpty()) {
+            var unused = scheduler.schedule(() -> count(takePostponed()), RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        postponed.addAll(copies);
+    }
+
+    private synchronized Multiset<String> takePostponed() {
+        Multiset<String> copies = postponed;
+        postponed = HashMultiset.create();
+        return copies;
+    }
+}
