@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.channel;
 
+import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.reading.Gzip;
 import java.util.Set;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
 
@@ -23,5 +25,10 @@ public record RegisteredChannel(
     /** Flowable's inbound pipeline of this channel. */
     InboundEventProcessingPipeline pipeline() {
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
+    }
+
+    /** The bytes that a compressed body takes while it is read, besides its own; 0 for any other. */
+    public long inflatedSize(ByteString body) {
+        return Gzip.inflatedSize(body, config.consumer().limits().forReading());
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.github.flowablepubsub.channel.ChannelPolicy.BufferPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -44,10 +45,9 @@ final class DeliveryAttempt implements AutoCloseable {
     private final FailureJudge judge;
     private final RegisteredChannel channel;
     private final long start = System.nanoTime();
-    private final MessageMemory memory;
+    private final BodyReservation memory;
     private final RunningDeliveries deliveries;
 
-    private MessageMemory.@Nullable Reservation reservation;
     private RunningDeliveries.@Nullable Running running;
     private @Nullable Incoming incoming;
     private @Nullable InboxRow row;
@@ -66,7 +66,7 @@ final class DeliveryAttempt implements AutoCloseable {
     DeliveryAttempt(Shared shared, RegisteredChannel channel) {
         this.correlator = shared.correlator();
         this.judge = shared.judge();
-        this.memory = shared.memory();
+        this.memory = new BodyReservation(shared.memory());
         this.deliveries = shared.deliveries();
         this.channel = channel;
     }
@@ -79,11 +79,19 @@ final class DeliveryAttempt implements AutoCloseable {
 
     /** Reserves memory for a large body until the attempt is closed; false if the node has none to spare now. */
     boolean reserve(long bodyBytes) {
-        if (reservation != null || bodyBytes <= MessageMemory.SMALL) {
-            return true;
-        }
-        reservation = memory.tryReserve(bodyBytes);
-        return reservation != null;
+        return memory.growTo(bodyBytes);
+    }
+
+    /** The memory that the message's body takes, inflated too. Loads a large body, so reserve its stored size first. */
+    long bytesInMemory(InboxSession session, InboxRow message) {
+        byte[] body = message.bodyBytes() > MessageMemory.SMALL
+                ? load(session, message).body()
+                : message.payloadBytes();
+        return message.bodyBytes() + inflatedSize(body);
+    }
+
+    private long inflatedSize(byte @Nullable [] body) {
+        return body == null ? 0 : channel.inflatedSize(UnsafeByteOperations.unsafeWrap(body));
     }
 
     @Override
@@ -91,9 +99,7 @@ final class DeliveryAttempt implements AutoCloseable {
         if (running != null) {
             running.end();
         }
-        if (reservation != null) {
-            reservation.close();
-        }
+        memory.close();
     }
 
     /** Loads the message that this attempt is for. Failures from here on are recorded on its row. */
@@ -121,6 +127,8 @@ final class DeliveryAttempt implements AutoCloseable {
         InboxContent content = session.operators().content(older.id());
         if (message == null || content == null) {
             return false;
+        } else if (!reserve(older.bodyBytes() + inflatedSize(content.bytes()))) {
+            return true;
         }
         try {
             return correlator.reasonToWait(

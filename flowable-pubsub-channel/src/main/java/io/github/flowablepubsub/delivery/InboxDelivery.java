@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
@@ -56,6 +57,10 @@ final class InboxDelivery {
 
     /** Rows that this node delivers now, each with the calls of {@link #markLongSteps} since then. */
     private final Map<Long, Integer> inWork = new ConcurrentHashMap<>();
+
+    /** The bytes that rows wait for, so that a body is not inflated again each time that its row asks for room. */
+    private final Map<Long, Long> neededBytes =
+            CacheBuilder.newBuilder().maximumSize(50_000).<Long, Long>build().asMap();
 
     InboxDelivery(
             InboxTransactions transactions,
@@ -190,7 +195,7 @@ final class InboxDelivery {
             return progress.waitedForItsNode
                     ? write(session, row, attempt, attempt.decide(session, row, NODE_DIED))
                     : Next.IDLE;
-        } else if (!attempt.reserve(row.bodyBytes())) {
+        } else if (!reserveMemory(session, row, attempt)) {
             return Next.in(NO_MEMORY);
         }
         if (Rekeying.isDue(row)) {
@@ -213,6 +218,19 @@ final class InboxDelivery {
             return leaveOpen(session, row);
         }
         return write(session, row, attempt, attempt.decide(session, row, outcome));
+    }
+
+    private boolean reserveMemory(InboxSession session, InboxRow row, DeliveryAttempt attempt) {
+        if (!attempt.reserve(Math.max(row.bodyBytes(), neededBytes.getOrDefault(row.id(), 0L)))) {
+            return false;
+        }
+        long bytes = attempt.bytesInMemory(session, row);
+        if (attempt.reserve(bytes)) {
+            neededBytes.remove(row.id());
+            return true;
+        }
+        neededBytes.put(row.id(), bytes);
+        return false;
     }
 
     private <T> T inWork(InboxRow row, Supplier<T> work) {

@@ -59,7 +59,8 @@ final class DeliverThenAck extends MessageIntake {
     }
 
     private DirectDelivery.Result deliver(RegisteredChannel current, Received received) {
-        return shared.delivering().withRoomFor(received.size(), () -> {
+        long bytes = received.size() + current.inflatedSize(received.message().getData());
+        return shared.delivering().withRoomFor(bytes, () -> {
             List<Item> read = read(current, List.of(received));
             if (read == null) {
                 return DirectDelivery.Result.DATABASE_AWAY;

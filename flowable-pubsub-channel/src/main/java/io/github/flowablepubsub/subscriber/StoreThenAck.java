@@ -209,7 +209,12 @@ final class StoreThenAck extends MessageIntake {
 
     private boolean storeWithinMemory(RegisteredChannel current, List<Received> messages) {
         long bytes = messages.stream().mapToLong(Received::size).sum();
-        return shared.storing().withRoomFor(bytes, () -> store(current, messages));
+        // Bodies are inflated one after the other.
+        long inflated = messages.stream()
+                .mapToLong(received -> current.inflatedSize(received.message().getData()))
+                .max()
+                .orElse(0);
+        return shared.storing().withRoomFor(bytes + inflated, () -> store(current, messages));
     }
 
     /** Reads the keys of these messages, and stores and answers them in their order. Returns false when the database is away. */

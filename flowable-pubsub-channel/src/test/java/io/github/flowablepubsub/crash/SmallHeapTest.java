@@ -7,11 +7,15 @@ import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with 256 MB of heap and default settings, which exits at its first {@link OutOfMemoryError}. */
 @Tag("once")
@@ -41,22 +45,59 @@ class SmallHeapTest {
                 }
             }
 
-            try (ChildNode node = ChildNode.start(
-                    "small",
-                    lab.server.endpoint(),
-                    lab.database,
-                    ChildMain.Hang.NEVER,
-                    CrashNode.Role.FULL.sweeping(Duration.ofSeconds(5)),
-                    "256m")) {
-                await().atMost(Duration.ofMinutes(5))
-                        .until(() -> !node.isAlive()
-                                || (lab.database.rows("DONE") == BODIES && lab.database.rows("OPEN") == 0));
-                assertThat(node.log("OutOfMemoryError")).isEmpty();
-                assertThat(node.isAlive()).isTrue();
-            }
+            deliverOnASmallHeap(lab, BODIES);
             assertThat(lab.tasksOf("auftrag-ausfuehrung")).isEqualTo(BODIES);
             assertThat(lab.database.strings("select MESSAGE_ID_ from FLW_PUBSUB_INBOX where STATE_ <> 'DONE'"))
                     .containsExactly(harmful);
+        }
+    }
+
+    /** Each is some 15 KB as published, and 15 MB when inflated. */
+    @ParameterizedTest
+    @ValueSource(strings = {"afterStore", "afterCorrelation"})
+    void compressedBodiesCountWithTheirInflatedSize(String ack) throws IOException {
+        int channels = 16;
+        int bodies = 2 * channels;
+        ByteString padding = gzip(ByteString.copyFromUtf8(" ".repeat(15_000_000)));
+        try (Lab lab =
+                Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setSubscriberEnabled(false)
+                        .setRelayEnabled(false))) {
+            lab.node.deployProcess(Models.PROCESS);
+            IntStream.range(0, channels).forEach(i -> lab.channel("gzip" + i, "{\"ack\": \"" + ack + "\"}"));
+            for (int i = 0; i < bodies; i++) {
+                lab.startOrder("auftrag-ausfuehrung", "order" + i);
+                // Three members: the trailer has only the size of the last.
+                ByteString body = gzip(ByteString.copyFromUtf8("{\"items\": ["))
+                        .concat(padding)
+                        .concat(gzip(ByteString.copyFromUtf8("{}], \"auftragId\": \"order" + i + "\"}")));
+                lab.publish("gzip" + i % channels, body, Map.of());
+            }
+            deliverOnASmallHeap(lab, bodies);
+            assertThat(lab.tasksOf("auftrag-ausfuehrung")).isEqualTo(bodies);
+        }
+    }
+
+    private static ByteString gzip(ByteString content) throws IOException {
+        ByteString.Output compressed = ByteString.newOutput();
+        try (var out = new GZIPOutputStream(compressed)) {
+            content.writeTo(out);
+        }
+        return compressed.toByteString();
+    }
+
+    private static void deliverOnASmallHeap(Lab lab, int messages) {
+        try (ChildNode node = ChildNode.start(
+                "small",
+                lab.server.endpoint(),
+                lab.database,
+                ChildMain.Hang.NEVER,
+                CrashNode.Role.FULL.sweeping(Duration.ofSeconds(5)),
+                "256m")) {
+            await().atMost(Duration.ofMinutes(5))
+                    .until(() -> !node.isAlive()
+                            || (lab.database.rows("DONE") == messages && lab.database.rows("OPEN") == 0));
+            assertThat(node.log("OutOfMemoryError")).isEmpty();
+            assertThat(node.isAlive()).isTrue();
         }
     }
 

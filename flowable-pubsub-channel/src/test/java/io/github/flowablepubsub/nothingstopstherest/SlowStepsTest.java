@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
@@ -187,5 +190,26 @@ class SlowStepsTest {
         service.countDown();
         assertThat(inbox.messageInState(deaf, "PARKED").error()).contains("delivery-timeout");
         inbox.messageInState(behind, "DONE");
+    }
+
+    /** A process may hold all of an inflated body in its variables. */
+    @Test
+    void compressedBodiesTakeTurnsByTheirInflatedSize_andSmallOnesPass() throws IOException {
+        start(30, settings -> settings.setMaxMessageMemory(4 * 2_500_000));
+        channel("orders", "{}", 0);
+        for (int i = 0; i < 5; i++) {
+            node.engine.getRuntimeService().startProcessInstanceByKey("order", Map.of("auftragId", "hang" + i));
+            ByteString.Output body = ByteString.newOutput();
+            try (var gzip = new GZIPOutputStream(body)) {
+                ByteString.copyFromUtf8(Models.completion("hang" + i, 1) + " ".repeat(1_000_000))
+                        .writeTo(gzip);
+            }
+            server.publish("orders", body.toByteString(), Map.of(), "");
+        }
+        assertHanging(2);
+        inbox.messageInState(publish("orders", "quick", 1).get(0), "DONE");
+
+        service.countDown();
+        await().until(() -> database.rows("DONE") == 6);
     }
 }
