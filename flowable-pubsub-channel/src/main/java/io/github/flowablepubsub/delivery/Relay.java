@@ -233,14 +233,16 @@ public final class Relay {
             try {
                 Duration pause;
                 try {
-                    pause = pauseAfter(sweepOnce());
+                    Sweep.Pass pass = sweepOnce();
                     sweepFailures.succeeded();
+                    queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
+                    pause = pauseAfter(pass); // only now has this page had its chance to make progress
                 } catch (RuntimeException | Error e) {
                     pause = PAUSE_AFTER_FAILURE;
                     sweepFailures.failed(e);
                     log.warn("Can't sweep the inbox; trying again in {}: {}", pause, DatabaseFailures.summary(e));
+                    queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
                 }
-                queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
                 TimeUnit.MILLISECONDS.sleep(pause.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
