@@ -3,22 +3,52 @@ package io.github.flowablepubsub.channel;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.ByteOrderMark;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import org.flowable.eventregistry.api.EventDeployment;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.EventRepositoryServiceImpl;
 import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
+import org.flowable.eventregistry.impl.repository.EventDeploymentBuilderImpl;
 import org.flowable.eventregistry.impl.util.CommandContextUtil;
 
 /** Prepares the files of a new deployment for Flowable, which refuses a byte-order mark and names neither file nor line. */
-final class DefinitionFiles {
+@Internal
+public final class DefinitionFiles {
     private DefinitionFiles() {}
 
-    static void prepare(EventResourceEntity file) {
-        boolean channel = file.getName().endsWith(".channel");
-        if (channel || file.getName().endsWith(".event")) {
+    /**
+     * Duplicate filtering compares the files with the stored ones before any deployer runs, so marks must be gone by then. An
+     * application's own service stays.
+     */
+    public static void stripMarksEarly(EventRegistryEngineConfiguration registry) {
+        if (registry.getEventRepositoryService().getClass() != EventRepositoryServiceImpl.class) {
+            return;
+        }
+        registry.setEventRepositoryService(new EventRepositoryServiceImpl(registry) {
+            @Override
+            public EventDeployment deploy(EventDeploymentBuilderImpl builder) {
+                Map<String, EventResourceEntity> files = builder.getDeployment().getResources();
+                if (files != null) {
+                    files.values().forEach(DefinitionFiles::stripMark);
+                }
+                return super.deploy(builder);
+            }
+        });
+    }
+
+    private static void stripMark(EventResourceEntity file) {
+        if (file.getName().endsWith(".channel") || file.getName().endsWith(".event")) {
             file.setBytes(ByteOrderMark.strip(file.getBytes()));
         }
-        if (channel) {
+    }
+
+    static void prepare(EventResourceEntity file) {
+        stripMark(file);
+        if (file.getName().endsWith(".channel")) {
             checkSyntax(file.getName(), new String(file.getBytes(), StandardCharsets.UTF_8));
         }
     }

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.engine;
 
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.DefinitionFiles;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
@@ -147,6 +148,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         eventRegistry = registry;
         PubSubChannelValidator validator = new PubSubChannelValidator(enabled ? channelFiles : null);
         validator.addTo(registry.getChannelJsonConverter());
+        DefinitionFiles.stripMarksEarly(registry);
         if (enabled) {
             registry.addChannelModelProcessor(new PubSubChannelModelProcessor(
                     registry::getChannelModelProcessors,
