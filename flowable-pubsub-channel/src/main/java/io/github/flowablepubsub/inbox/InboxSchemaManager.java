@@ -209,15 +209,14 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
      */
     private void lockInbox() {
         var database = getDatabaseConfiguration();
-        try (Statement statement = database.getConnection().createStatement()) {
+        try {
             if (database.getDatabaseType().equals("postgres")
                     && !database.getConnection().getAutoCommit()) {
-                statement.execute(
-                        "lock table " + database.getDatabaseTablePrefix() + TABLE + " in access exclusive mode");
+                UpgradeLock.acquire(
+                        database.getConnection(), database.getDatabaseTablePrefix() + TABLE, UpgradeLock.TIMEOUTS);
             }
         } catch (SQLException e) {
-            throw new FlowableException(
-                    "Can't lock " + TABLE + " for its upgrade. End long transactions on it, and start again", e);
+            throw new FlowableException("Can't lock " + TABLE + " for its upgrade. Fix the cause and start again", e);
         }
     }
 }

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.flowablepubsub.crash.LogLines;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
@@ -12,7 +14,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +85,35 @@ class SchemaRevisionTest {
 
             run(node, InboxSchemaManager::schemaDrop);
             assertThat(revisionAndVersion(database)).isEmpty();
+        }
+    }
+
+    /** Every statement queues behind an exclusive lock that is being waited for. */
+    @Test
+    void anUpgradeThatWaitsForALongTransactionLetsOtherNodesWork() throws Exception {
+        Database database = TestDatabase.POSTGRES.create();
+        try (Node node = Node.start(database, Node.settings(server.endpoint()).setAutoStart(false));
+                LogLines log = new LogLines();
+                Connection backup = database.source().getConnection();
+                Statement dump = backup.createStatement()) {
+            database.update("delete from ACT_GE_PROPERTY where " + REVISION);
+            backup.setAutoCommit(false);
+            dump.execute("select * from FLW_PUBSUB_INBOX");
+
+            var upgrade = CompletableFuture.runAsync(() -> run(node, InboxSchemaManager::schemaUpdate));
+            Lab.eventually(
+                    "it waits",
+                    () -> database.count("pg_locks", "not granted and relation = 'flw_pubsub_inbox'::regclass") > 0);
+            database.run("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 1", statement -> {
+                statement.setQueryTimeout(30);
+                return statement.executeUpdate();
+            });
+            assertThat(upgrade).isNotDone();
+            backup.rollback();
+
+            upgrade.get(1, TimeUnit.MINUTES);
+            assertThat(revisionAndVersion(database)).containsExactly(String.valueOf(InboxSchemaManager.REVISION), "4");
+            assertThat(log.all()).anyMatch(line -> line.startsWith("WARN") && line.contains("pg_stat_activity"));
         }
     }
 
