@@ -74,6 +74,7 @@ final class ChannelConsumer {
     private @Nullable Instant lastTold;
 
     private final SubscriptionCheck check;
+    private final StallDetector stalls;
     /** Of the current subscriber. */
     private volatile @Nullable PubSubConnection connection;
 
@@ -91,6 +92,7 @@ final class ChannelConsumer {
         this.intake = intake;
         this.shared = shared;
         this.check = new SubscriptionCheck(subscription, shared.connections());
+        this.stalls = new StallDetector(channel.id(), shared.maxSilence());
     }
 
     void start() {
@@ -190,6 +192,7 @@ final class ChannelConsumer {
         Received received = new Received(
                 message, reply, () -> answered(size), new AtomicBoolean(), new KeyReader(shared.reader(), null));
         if (from == streams) {
+            stalls.received(message.getPublishTime());
             intake.add(received);
         } else {
             received.nack();
@@ -239,7 +242,7 @@ final class ChannelConsumer {
             become(State.RUNNING, Instant.now(), check.fatalFinding());
             // A subscriber with messages in hand may be at the limit of its flow control, and silent for that.
             if (!shared.maxSilence().isZero() && inHand.get() == 0 && canRenew(current)) {
-                current.renewSilent(shared.maxSilence());
+                current.renewSilent(shared.maxSilence(), stalls::renewing);
             }
         } else {
             if (current.takeNotFound()) {
@@ -328,6 +331,7 @@ final class ChannelConsumer {
                 intake.stored.get(),
                 intake.duplicates.get(),
                 intake.nacked.get(),
-                check.findings());
+                check.findings(),
+                stalls.lastStall());
     }
 }

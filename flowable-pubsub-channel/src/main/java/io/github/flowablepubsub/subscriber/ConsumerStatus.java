@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param nacked messages given back since this node started
  * @param findings what of the subscription's settings does not fit the channel, and how to fix it; one that starts with "not checked" when they
  *     can't be read
+ * @param lastStall when a silent stream was last replaced although messages were waiting for it; null for never
  */
 public record ConsumerStatus(
         ChannelId channel,
@@ -27,7 +28,23 @@ public record ConsumerStatus(
         long stored,
         long duplicates,
         long nacked,
-        List<String> findings) {
+        List<String> findings,
+        @Nullable Instant lastStall) {
+
+    /** Of a consumer that has never stalled. */
+    public ConsumerStatus(
+            ChannelId channel,
+            String subscription,
+            State state,
+            Instant since,
+            @Nullable String error,
+            @Nullable Instant lastMessage,
+            long stored,
+            long duplicates,
+            long nacked,
+            List<String> findings) {
+        this(channel, subscription, state, since, error, lastMessage, stored, duplicates, nacked, findings, null);
+    }
 
     /** Whether nothing keeps it from getting messages. */
     public boolean isUp() {

@@ -118,11 +118,12 @@ final class PullStreams implements ClientInterceptor {
     }
 
     /** Ends streams that have brought no message for so long, for they may be dead without saying so; new ones follow. */
-    void renewSilent(Duration limit) {
+    void renewSilent(Duration limit, Runnable beforeEach) {
         Instant since = Instant.now().minus(limit);
-        open.stream()
-                .filter(stream -> stream.lastMessage.isBefore(since))
-                .forEach(stream -> stream.cancel("no message for " + limit, null));
+        open.stream().filter(stream -> stream.lastMessage.isBefore(since)).forEach(stream -> {
+            beforeEach.run();
+            stream.cancel("no message for " + limit, null);
+        });
     }
 
     private final class Stream<Q, A> extends SimpleForwardingClientCall<Q, A> {

@@ -211,6 +211,9 @@ final class PubSubHealth {
             if (consumer.lastMessage() != null) {
                 detail.put("lastMessage", consumer.lastMessage().toString());
             }
+            if (consumer.lastStall() != null) {
+                detail.put("lastStall", consumer.lastStall().toString());
+            }
             if (!consumer.findings().isEmpty()) {
                 detail.put("findings", consumer.findings());
             }

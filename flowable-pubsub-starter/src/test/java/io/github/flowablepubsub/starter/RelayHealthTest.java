@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.micrometer.core.instrument.Gauge;
@@ -99,6 +101,25 @@ class RelayHealthTest {
                     .isZero();
             app.getBean(EventRepositoryService.class).deleteDeployment(deployment);
             await().until(() -> gauge(app, "consumer.up", "channel", "broken") == null);
+        }
+    }
+
+    @Test
+    void aStreamThatWithheldMessagesIsReported_andAnIdleOneIsNot() {
+        try (var app = testApp.run("--flowable.pubsub.subscriber.max-silence=3s")) {
+            PubSubRuntime runtime = app.getBean(PubSubEngineConfigurator.class).runtime();
+            String subscription = runtime.consumers().get(0).subscription();
+            await().until(() -> testApp.server.stats(subscription).streamsOpened() > 1);
+            testApp.server.publish("rueckmeldungen", "{\"auftragId\": \"1\"}");
+            await().until(() -> runtime.consumers().get(0).stored() == 1);
+            assertThat(health(app).details().toString()).doesNotContain("lastStall");
+
+            testApp.server.muteStreams(subscription);
+            testApp.server.publish("rueckmeldungen", "{\"auftragId\": \"2\"}");
+
+            await().until(() -> runtime.consumers().get(0).stored() == 2);
+            assertThat(health(app).details().toString()).contains("lastStall");
+            assertThat(health(app).status()).isEqualTo("UP");
         }
     }
 }
