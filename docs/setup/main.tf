@@ -1,4 +1,4 @@
-# The same as pubsub.sh, as a Terraform module.
+# The same as pubsub.sh, as a module for Terraform 1.5 or later.
 
 variable "project" {
   type = string
@@ -17,7 +17,7 @@ variable "create_topic" {
 variable "dead_letter_retention_days" {
   type        = number
   default     = 7
-  description = "No longer than policy.deduplication.window of the channel that reads the dead letters"
+  description = "Of a new subscription. No longer than policy.deduplication.window of the channel that reads the dead letters"
 }
 
 variable "subscription" {
@@ -81,6 +81,17 @@ resource "google_pubsub_subscription" "dead_letters" {
 
   expiration_policy {
     ttl = ""
+  }
+  lifecycle {
+    # A shorter retention deletes the older dead letters at once.
+    ignore_changes = [message_retention_duration]
+  }
+}
+
+check "dead_letter_retention" {
+  assert {
+    condition     = google_pubsub_subscription.dead_letters.message_retention_duration == "${var.dead_letter_retention_days * 86400}s"
+    error_message = "The dead-letter subscription keeps its present retention. Set dead_letter_retention_days to match, or run: gcloud pubsub subscriptions update ${google_pubsub_subscription.dead_letters.id} --message-retention-duration=${var.dead_letter_retention_days}d"
   }
 }
 
