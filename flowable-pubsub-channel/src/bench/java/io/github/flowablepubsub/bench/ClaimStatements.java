@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -18,9 +19,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.ibatis.annotations.Param;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.mapping.SqlCommandType;
@@ -120,6 +121,8 @@ final class ClaimStatements {
             return FROM;
         } else if (type == Reason.class) {
             return Reason.HELD_BACK;
+        } else if (type == MessageState.class) {
+            return MessageState.OPEN;
         } else if (type == Lane.class) {
             return new Lane(Messages.CHANNEL, orderKey);
         } else if (type == InboxRow.class) {
@@ -187,14 +190,15 @@ final class ClaimStatements {
     }
 
     private static String name(Parameter parameter) {
-        return Objects.requireNonNull(
-                        parameter.getAnnotation(org.apache.ibatis.annotations.Param.class), parameter.toString())
-                .value();
+        Param named = parameter.getAnnotation(Param.class);
+        return named == null ? parameter.getName() : named.value();
     }
 
     private static String text(Parameter parameter) {
         return switch (name(parameter)) {
-            case "after" -> "";
+            case "after", "afterEventKey" -> "";
+            case "id", "first", "last" -> "1";
+            case "state" -> "OPEN";
             case "eventKey" -> Models.EVENT_KEY;
             case "configuration" -> "c1";
             default -> throw unknown(parameter);

@@ -80,7 +80,7 @@ final class ConsoleBench {
             for (String text : List.of("A-4711", "A-", "Order 4711", "m4711", "i4711", "unknown")) {
                 measure(report, "search " + text, () -> {
                     Timeline found = inbox.search(text);
-                    return found.entries().size()
+                    return (long) found.entries().size()
                             + found.waiting().size()
                             + found.suggestions().size();
                 });
