@@ -283,6 +283,8 @@
                 <goal>analyze-only</goal>
               </goals>
               <configuration>
+                <!-- Without compiled tests, their dependencies look unused. -->
+                <skip>${maven.test.skip}</skip>
                 <failOnWarning>true</failOnWarning>
                 <!-- Parts of what is declared: their versions must follow Flowable's, the Pub/Sub client's and Boot's. -->
                 <ignoredUsedUndeclaredDependencies>
