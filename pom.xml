@@ -283,8 +283,6 @@
                 <goal>analyze-only</goal>
               </goals>
               <configuration>
-                <!-- Without compiled tests, their dependencies look unused. -->
-                <skip>${maven.test.skip}</skip>
                 <failOnWarning>true</failOnWarning>
                 <!-- Parts of what is declared: their versions must follow Flowable's, the Pub/Sub client's and Boot's. -->
                 <ignoredUsedUndeclaredDependencies>
@@ -378,6 +376,19 @@
   </build>
 
   <profiles>
+    <!-- Without compiled tests, their dependencies look unused. -->
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <mdep.analyze.skip>true</mdep.analyze.skip>
+      </properties>
+    </profile>
     <!-- The same lint rules on every JDK. Channel models have to call Flowable's setters in their constructors. -->
     <profile>
       <id>jdk-21</id>
