@@ -163,7 +163,9 @@ final class DeliveryReporter {
         }
         String detail = Keys.printable(Reason.reported(row.id(), String.valueOf(reason), change.error()));
         boolean suspended = reason == Reason.SUSPENDED;
-        Object until = suspended ? "its receiver is activated" : change.expiresAt();
+        Object until = suspended
+                ? "its receiver is activated"
+                : Objects.requireNonNullElse(change.expiresAt(), "its request is sent");
         if (isSummarized(row, change)) {
             log.debug("Message {} {} ({}): {}", change.state(), reason, row.describe(), detail);
         } else if (change.state() == MessageState.PARKED) {

@@ -330,8 +330,15 @@ abstract class OrdersContract {
         Sends.Send send = inbox.search("s-1").unsent().get(0);
         assertThat(send.error()).contains("missing");
         assertThat(entries(inbox.search("s-1"), Timeline.Sent.class)).isEmpty();
-        InboxMessage reply = publish("reply", "s-1", "WAITING");
-        assertThat(inbox.diagnose(reply.id()).orElseThrow().cause()).contains("has not sent the request");
+        InboxMessage reply;
+        try (LogLines log = new LogLines()) {
+            reply = publish("reply", "s-1", "WAITING");
+            soon().untilAsserted(() ->
+                    assertThat(log.all()).anyMatch(line -> line.contains("key s-1) until its request is sent")));
+        }
+        // Its receiver has a subscription, so each check for missed wake-ups opens the row for a moment.
+        soon().untilAsserted(() ->
+                assertThat(inbox.diagnose(reply.id()).orElseThrow().cause()).contains("has not sent the request"));
 
         lab.server.createTopic("missing");
         assertThat(inbox.retrySend(send.job(), "erika", "topic created")).isTrue();
