@@ -72,13 +72,14 @@ final class WakeUpBench {
         Db full = server.create();
         Side none = new Side("none waiting", empty);
         Side many = new Side(waiting + " others waiting", full);
-        Fill.of(full).waiting(waiting);
-        full.sql("vacuum analyze");
         none.node.plugin.runtime().start();
         many.node.plugin.runtime().start();
         try {
             none.block(empty, "warm");
             many.block(full, "warm");
+            // Not before the start: deploying the event wakes every message that waits for it.
+            Fill.of(full).waiting(waiting);
+            full.sql("vacuum analyze");
             none.millis.clear();
             many.millis.clear();
             for (int block = 0; block < messages / BLOCK; block++) {
