@@ -17,8 +17,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -131,14 +133,23 @@ class LongTransactionTest {
                 .map(Counted::cost)
                 .sorted()
                 .toList();
-        List<Counted> message = all.stream()
+        List<Counted> message = timersOnce(all.stream()
                 .filter(statement -> !statement.thread().equals("pubsub-sweep") && statement.is("FLW_PUBSUB_"))
-                .toList();
+                .toList());
         return new Costs(
                 CountedSource.total(message),
                 looks.get(looks.size() / 2),
                 looks.get(looks.size() - 1),
                 message.stream().max(Comparator.comparingLong(Counted::cost)).orElseThrow());
+    }
+
+    /** How often a timer fires depends on the machine's speed, so only the dearest run of each of its statements counts. */
+    private static List<Counted> timersOnce(List<Counted> statements) {
+        Set<String> seen = new HashSet<>();
+        return statements.stream()
+                .sorted(Comparator.comparingLong(Counted::cost).reversed())
+                .filter(statement -> !statement.thread().equals("pubsub-scheduler") || seen.add(statement.sql()))
+                .toList();
     }
 
     /** Looks for due rows from the beginning of time, of which only others, later, know that they need not. */

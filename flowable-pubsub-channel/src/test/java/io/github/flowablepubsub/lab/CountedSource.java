@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's data source that counts what its statements cost, see {@link StatementCost}, as they run on the node's own way.
- * On PostgreSQL and H2 a statement that is counted runs twice: the first time to be explained, and undone.
+ * On PostgreSQL and H2 a statement that is counted is first explained and undone, and then runs.
  */
 public final class CountedSource {
 
@@ -104,6 +104,10 @@ public final class CountedSource {
         if (kind == TestDatabase.MARIADB) {
             cost = StatementCost.of(connection, () -> result[0] = execution.run());
         } else {
+            if (kind != TestDatabase.H2 && sql.stripLeading().startsWith("insert")) {
+                // A connection's first insert also reads the catalog for sequences and foreign keys.
+                explained(connection, sql, parameters);
+            }
             cost = explained(connection, sql, parameters);
             result[0] = execution.run();
         }
