@@ -242,7 +242,9 @@
           <includes>
             <include>**/starter/*Test.java</include>
             <include>**/quickstart/*Test.java</include>
+            <include>**/BacklogTest.java</include>
             <include>**/DatabaseOutageTest.java</include>
+            <include>**/DefinitionFilesTest.java</include>
             <include>**/DirectOutageTest.java</include>
             <include>**/DuplicateCountTest.java</include>
             <include>**/FailuresTest.java</include>
@@ -250,6 +252,7 @@
             <include>**/LongOutageTest.java</include>
             <include>**/MessageKeysRecoveryTest.java</include>
             <include>**/OldestFirstPostgresTest.java</include>
+            <include>**/OtherSchemaTest.java</include>
             <include>**/SlowStepsTest.java</include>
             <include>**/StoreThenAckTest.java</include>
           </includes>

@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.flowable.common.engine.api.FlowableException;
@@ -104,16 +107,37 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
             return 0;
         }
         String found = getProperty(VERSION_PROPERTY);
+        if (found == null && isOnlyInAnotherSchema()) {
+            return 0;
+        }
         if (found == null || !found.matches("[1-9][0-9]{0,8}")) {
-            throw new FlowableException("Table " + TABLE + " is there, but property " + VERSION_PROPERTY
-                    + " in ACT_GE_PROPERTY is " + found + " instead of a number up to " + VERSION
-                    + ". If the first start broke off while it created the tables, drop the tables FLW_PUBSUB_*, and start"
-                    + " again. Otherwise set it to the version of the script that created them.");
+            throw new FlowableException(
+                    "Table " + TABLE + " is there, but property " + VERSION_PROPERTY
+                            + " in ACT_GE_PROPERTY is " + found + " instead of a number up to " + VERSION
+                            + ". If the first start broke off while it created the tables, drop the tables FLW_PUBSUB_* in this"
+                            + " app's schema, and start again. Otherwise set it to the version of the script that created them.");
         } else if (Integer.parseInt(found) > VERSION) {
             throw new FlowableException("The Pub/Sub channel's tables have schema version " + found
                     + " but this jar knows only version " + VERSION + ". Use a jar that is as new as the tables.");
         }
         return Integer.parseInt(found);
+    }
+
+    /** Unless it is given a schema, Flowable finds the tables of all schemas, and so another app's inbox. */
+    private boolean isOnlyInAnotherSchema() {
+        var database = getDatabaseConfiguration();
+        if (database.isTablePrefixIsSchema()) {
+            return false; // the connection's schema says nothing about where the tables belong
+        }
+        Connection connection = database.getConnection();
+        String table = prependDatabaseTablePrefix(TABLE);
+        String stored = database.getDatabaseType().equals("postgres") ? table.toLowerCase(Locale.ROOT) : table;
+        try (ResultSet own =
+                connection.getMetaData().getTables(connection.getCatalog(), connection.getSchema(), stored, null)) {
+            return !own.next();
+        } catch (SQLException e) {
+            throw new FlowableException("Can't look up the schema of " + table + ". Fix the cause and start again", e);
+        }
     }
 
     private String script(String directory, String step) {

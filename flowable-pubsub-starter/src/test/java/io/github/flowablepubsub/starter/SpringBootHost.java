@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.lab.Host;
+import java.util.Map;
 import java.util.Set;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
 import org.flowable.engine.ProcessEngine;
@@ -41,6 +42,10 @@ public final class SpringBootHost implements Host {
                         "flowable.eventregistry.deploy-resources=false",
                         "flowable.cmmn.deploy-resources=false",
                         "flowable.async-executor-activate=" + wanted.isAsyncExecutorActivate())
+                .properties(
+                        wanted.getDatabaseSchema() == null
+                                ? Map.of()
+                                : Map.of("flowable.database-schema", wanted.getDatabaseSchema()))
                 .initializers((GenericApplicationContext beans) -> register(beans, wanted, plugin))
                 .run();
         return new Running(context.getBean(ProcessEngine.class), context::close);
