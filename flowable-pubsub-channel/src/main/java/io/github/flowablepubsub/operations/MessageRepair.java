@@ -180,11 +180,11 @@ public record MessageRepair(
 
     private static void logged(InboxMessage row, String what) {
         log.info(
-                "Message {} ({}, was {} {})",
+                "Message {} ({}, was {}{})",
                 Keys.printable(what),
                 row.describe(),
                 row.state(),
-                Keys.printable(row.reason()));
+                row.reason() == null ? "" : " " + Keys.printable(row.reason()));
     }
 
     /** Null when its body was cleared. */

@@ -267,6 +267,22 @@ abstract class OrdersContract {
     }
 
     @Test
+    void theLogNamesAReasonOnlyIfTheMessageHadOne() {
+        ChannelId channel = deploy("logged", "{}");
+        inbox.pause(channel, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+        try (LogLines log = new LogLines()) {
+            InboxMessage open = publish("logged", "l-1", "OPEN");
+            inbox.park(open.seen(), "erika", "later");
+            inbox.discard(inbox.get(open.id()).orElseThrow().seen(), "erika", "never");
+            assertThat(log.all())
+                    .anyMatch(line -> line.endsWith("was OPEN)"))
+                    .anyMatch(line -> line.endsWith("was PARKED PARKED_BY_OPERATOR)"));
+        } finally {
+            inbox.resume(channel, "erika", "done");
+        }
+    }
+
+    @Test
     void nothingIsDeliveredOrExpiresDuringAPause() {
         ChannelId channel = deploy("pause", "{}");
         InboxMessage early = publish("pause", "p-1", "WAITING");
