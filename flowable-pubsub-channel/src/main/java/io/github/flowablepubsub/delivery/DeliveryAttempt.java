@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -228,6 +229,22 @@ final class DeliveryAttempt implements AutoCloseable {
             correlator.reportNonMatching(session, channel, message, () -> matched = true);
         }
         change = decided;
+    }
+
+    /** Runs this attempt's transaction. A failure after its commit does not count as the attempt's failure. */
+    <T> T inTransaction(InboxTransactions transactions, Function<InboxSession, T> work) {
+        return transactions.call(work, (session, result) -> isCommitted(session), () -> Objects.requireNonNull(row)
+                .describe());
+    }
+
+    private boolean isCommitted(InboxSession session) {
+        if (row == null || change == null) {
+            return false;
+        }
+        InboxMessage stored = session.operators().message(row.id());
+        return stored != null
+                && stored.state() == change.state()
+                && !stored.seen().equals(row.seen());
     }
 
     /** Reports what was written, after the commit. */

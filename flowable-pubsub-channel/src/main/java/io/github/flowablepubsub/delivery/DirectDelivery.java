@@ -89,7 +89,7 @@ public record DirectDelivery(
                 // Makes the lane if it is missing: others would wait for one that is not committed.
                 transactions.call(session -> session.lock(missing));
                 MessageStore.Deduplicated found =
-                        transactions.call(session -> deliver(session, message, channel, attempt));
+                        attempt.inTransaction(transactions, session -> deliver(session, message, channel, attempt));
                 attempt.report(reporter);
                 committed.accept(found);
                 return found.fresh().isEmpty() ? Result.DUPLICATE : Result.DELIVERED;

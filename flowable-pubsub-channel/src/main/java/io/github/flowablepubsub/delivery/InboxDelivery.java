@@ -139,7 +139,8 @@ final class InboxDelivery {
             DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel);
             progress.rekeying = false;
             try {
-                Next next = transactions.call(session -> deliverNext(session, channel, lane, attempt, progress));
+                Next next = attempt.inTransaction(
+                        transactions, session -> deliverNext(session, channel, lane, attempt, progress));
                 return reportAndLookAgain(attempt, next);
             } catch (RuntimeException | Error failure) {
                 InboxRow row = attempt.row();

@@ -9,27 +9,45 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 
 /**
- * Runs something when a plain engine's command has committed. Flowable's own transaction listeners would need a second connection
- * while the first is still held: with a small pool the engine's threads wait for each other.
+ * Work that runs once the engine's transaction has committed. On a plain engine it is a close listener: Flowable's transaction listeners
+ * take a second connection while the first is still held, which deadlocks a small pool.
  */
 @Internal
-public record AfterCommit(Runnable committed) implements CommandContextCloseListener {
+public final class AfterCommit implements CommandContextCloseListener {
 
-    /** Runs the work once the running command has committed, in its thread; at once without a transaction. It must not throw. */
+    private final Runnable work;
+    private boolean ran;
+
+    private AfterCommit(Runnable work) {
+        this.work = work;
+    }
+
+    /** Runs the work after the current command's commit, on its thread; at once without a transaction. The work must not throw. */
     public static void run(Runnable work) {
         TransactionContext transaction = Context.getTransactionContext();
         if (transaction == null) {
             work.run();
-        } else if (transaction instanceof StandaloneMybatisTransactionContext) {
-            Context.getCommandContext().addCloseListener(new AfterCommit(work));
+            return;
+        }
+        AfterCommit callback = new AfterCommit(work);
+        InboxCommand.track(Context.getCommandContext(), callback);
+        if (transaction instanceof StandaloneMybatisTransactionContext) {
+            Context.getCommandContext().addCloseListener(callback);
         } else {
-            transaction.addTransactionListener(TransactionState.COMMITTED, context -> work.run());
+            transaction.addTransactionListener(TransactionState.COMMITTED, context -> callback.runOnce());
+        }
+    }
+
+    void runOnce() {
+        if (!ran) {
+            ran = true;
+            work.run();
         }
     }
 
     @Override
     public void closed(CommandContext context) {
-        committed.run();
+        runOnce();
     }
 
     @Override

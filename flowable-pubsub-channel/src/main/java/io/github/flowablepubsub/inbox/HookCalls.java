@@ -42,7 +42,7 @@ public final class HookCalls {
         if (messages.isEmpty()) {
             return;
         }
-        session.operators().markSessionDirty();
+
         try {
             for (ArchiveHook hook : hooks) {
                 hook.archive(messages, connection());

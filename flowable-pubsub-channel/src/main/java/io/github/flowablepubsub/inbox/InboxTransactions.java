@@ -8,8 +8,9 @@ import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.apache.ibatis.builder.xml.XMLMapperBuilder;
 import org.apache.ibatis.session.Configuration;
@@ -18,20 +19,18 @@ import org.apache.ibatis.type.JdbcType;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
-import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs work in an engine command of its own: one transaction, with the engine's connection, so that inbox rows and
  * process instances change together or not at all. Works alike with and without Spring.
- *
- * <p>All statements go through MyBatis: in a plain engine a session that only saw raw JDBC writes commits them even when
- * the command fails.
  */
 @Internal
 public final class InboxTransactions {
 
+    private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
     private static final String DATABASES = "io/github/flowablepubsub/db/databases.xml";
 
     private static final CommandConfig NEW_TRANSACTION = new CommandConfig().transactionRequiresNew();
@@ -97,16 +96,44 @@ public final class InboxTransactions {
      * <p>Never swallow an exception of the engine inside {@code work}: half of its effects would be committed.
      */
     public <T> T call(Function<InboxSession, T> work) {
-        AtomicReference<@Nullable CommandContext> command = new AtomicReference<>();
+        return execute(new InboxCommand<>(session -> apply(work, session)));
+    }
+
+    /**
+     * Runs work that calls the application's code in a new transaction. Such code may register a callback that throws after the commit.
+     * That failure is logged, and the work's result is returned.
+     *
+     * @param isCommitted finds out in another transaction whether the work with this result was committed; asked only after a failure
+     *     during or after the commit
+     * @param subject describes the work for the log
+     */
+    public <T> T call(
+            Function<InboxSession, T> work, BiPredicate<InboxSession, T> isCommitted, Supplier<String> subject) {
+        InboxCommand<T> command = new InboxCommand<>(session -> apply(work, session));
         try {
-            return commandExecutor.execute(NEW_TRANSACTION, context -> {
-                command.set(context);
-                return apply(work, context);
-            });
+            return execute(command);
+        } catch (RuntimeException | Error failure) {
+            T result = command.resultAtCommit();
+            if (result == null || !call(session -> isCommitted.test(session, result))) {
+                throw failure;
+            }
+            log.warn(
+                    "A failure occurred after the commit ({}): {}. The transaction stands, and its remaining callbacks were skipped."
+                            + " Check the afterCommit callbacks of the process steps; the exception is logged at DEBUG",
+                    subject.get(),
+                    DatabaseFailures.exceptionNames(failure));
+            log.debug("Failure after the commit", failure);
+            command.runSkippedCallbacks();
+            return result;
+        }
+    }
+
+    private <T> T execute(InboxCommand<T> command) {
+        try {
+            return commandExecutor.execute(NEW_TRANSACTION, command);
         } catch (RuntimeException thrown) {
             // When the rollback fails too, as on a broken connection, Spring throws that in place of the cause.
-            CommandContext failed = command.get();
-            Throwable cause = failed == null ? null : failed.getException();
+            Throwable cause = command.failure();
             if (cause != null && !DatabaseFailures.chain(thrown).contains(cause)) {
                 cause.addSuppressed(thrown);
                 Throwables.throwIfUnchecked(cause);
@@ -115,8 +142,7 @@ public final class InboxTransactions {
         }
     }
 
-    private <T> T apply(Function<InboxSession, T> work, CommandContext context) {
-        DbSqlSession session = context.getSession(DbSqlSession.class);
+    private <T> T apply(Function<InboxSession, T> work, DbSqlSession session) {
         readCommitted(session);
         try {
             return work.apply(new InboxSession(session, listener));

@@ -122,9 +122,6 @@ public interface OperatorMapper {
     /** Reads those of these messages that still have their bodies. */
     List<InboxMessage> uncleared(Collection<Long> ids);
 
-    /** Changes no row. Without an update of its own, MyBatis does not roll back what a hook writes through JDBC. */
-    int markSessionDirty();
-
     /** Clears bodies, attributes, and errors, which may quote them, of rows that are locked. */
     int clear(Collection<Long> ids);
 

@@ -253,7 +253,10 @@ public record MessageRepair(
         int races = 0;
         do {
             try {
-                InboxMessage row = transactions.call(session -> tryOnce(session, seen, action, inLane, operation));
+                InboxMessage row = transactions.call(
+                        session -> tryOnce(session, seen, action, inLane, operation),
+                        (session, before) -> isDelivered(session, before, to),
+                        () -> "row " + seen.id());
                 if (row != null) {
                     committed.accept(row);
                     relay.accept(row.lane());
@@ -278,6 +281,12 @@ public record MessageRepair(
                 seen.id(),
                 "Messages of its key are being delivered, or others changed it at the same time; tried for "
                         + patience.toMillis() + " ms");
+    }
+
+    /** Only a delivery runs the application's code, which may fail after the commit. */
+    private static boolean isDelivered(InboxSession session, InboxMessage before, MessageState to) {
+        InboxMessage now = session.operators().message(before.id());
+        return to == MessageState.DONE && now != null && now.state() == to;
     }
 
     /** Returns the row as it was; null when the lane is locked. */

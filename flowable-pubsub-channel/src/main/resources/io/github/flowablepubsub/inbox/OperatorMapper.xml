@@ -241,10 +241,6 @@
         order by i.ID_
     </select>
 
-    <update id="markSessionDirty">
-        update ${prefix}FLW_PUBSUB_INBOX set CLEARED_ = 0 where ID_ is null
-    </update>
-
     <update id="clear">
         update ${prefix}FLW_PUBSUB_INBOX
         set PAYLOAD_ = null, PAYLOAD_BYTES_ = null, ATTRIBUTES_ = '{}', LAST_ERROR_ = null, CLEARED_ = 1,
