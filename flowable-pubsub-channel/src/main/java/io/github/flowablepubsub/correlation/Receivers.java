@@ -120,7 +120,21 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         if (cmmnEngine() != null) {
             found.addAll(findEventSubscriptions(ScopeTypes.CMMN, event, keys));
         }
-        return found;
+        return found.stream().filter(each -> !isOverridden(each, found, event)).toList();
+    }
+
+    /**
+     * Returns whether a unique start of the default tenant gives way to the tenant's own version of the definition. Both would start the
+     * same instance, and Flowable's query returns both if the default tenant has a name.
+     */
+    private boolean isOverridden(EventSubscription start, List<EventSubscription> found, EventInstance event) {
+        String tenant = tenant(start, event);
+        return !tenant.equals(Strings.nullToEmpty(start.getTenantId()))
+                && isUniqueStart(start)
+                && found.stream()
+                        .anyMatch(own -> tenant.equals(own.getTenantId())
+                                && definition(own).equals(definition(start, tenant))
+                                && isUniqueStart(own));
     }
 
     /** It may be built after the process engine; null when there is none. */
@@ -150,7 +164,11 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     /** Key and tenant of the process or case definition that a receiver is of. */
     String definition(EventSubscription subscription) {
-        return (isCase(subscription) ? "case " : "") + definitionKey(subscription) + "@" + subscription.getTenantId();
+        return definition(subscription, subscription.getTenantId());
+    }
+
+    private String definition(EventSubscription subscription, @Nullable String tenant) {
+        return (isCase(subscription) ? "case " : "") + definitionKey(subscription) + "@" + tenant;
     }
 
     private String definitionKey(EventSubscription subscription) {
@@ -274,7 +292,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     private boolean start(EventSubscription start, EventInstance event) {
         CorrelationKey unique = uniqueKey(start, event);
         if (unique != null) {
-            String name = Keys.indexed(definition(start) + "#" + unique.getValue());
+            // An instance is unique within its own tenant, whichever tenant's definition starts it.
+            String tenant = Strings.isNullOrEmpty(event.getTenantId()) ? start.getTenantId() : event.getTenantId();
+            String name = Keys.indexed(definition(start, tenant) + "#" + unique.getValue());
             lock(name);
             if (Context.getCommandContext().getAttribute(name) instanceof String started) {
                 if (mayReceive(start, started, event)) {
