@@ -11,7 +11,6 @@ import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
-import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import java.util.Objects;
@@ -61,15 +60,8 @@ record Rekeying(MessageReader reader, MessageStore store) {
         }
         MessageStore.Deduplicated result = store.rekey(
                 session, row, read.row(channel.id(), message, row.content(), null, null), KeyReader.keyPolicy(channel));
-        if (result.fresh().isEmpty()) {
-            return rejected(
-                    MessageState.DISCARDED,
-                    null,
-                    "Duplicate of message " + result.duplicateIds().get(0));
-        }
-        NewMessage keyed = result.fresh().get(0);
-        Reason conflict = keyed.reason();
-        return conflict == null ? new Moved(keyed.lane()) : rejected(MessageState.PARKED, conflict, keyed.error());
+        RowChange rejection = result.rejection();
+        return rejection == null ? new Moved(result.fresh().get(0).lane()) : new Rejected(rejection);
     }
 
     private static boolean improves(InboxRow row, KeyReader.Result read) {

@@ -182,6 +182,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 channels,
                 new MessageRepair(transactions, channels, correlator, events, judge, this::offer),
                 reader,
+                store,
                 paused);
         this.table = new TableState(
                 transactions,

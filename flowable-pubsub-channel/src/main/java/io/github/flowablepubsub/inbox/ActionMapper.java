@@ -63,11 +63,13 @@ public interface ActionMapper {
     @Nullable
     InboxContent original(long id);
 
-    record DedupKeys(Long id, @Nullable String current, @Nullable String original) {}
+    /** The deduplication keys that a row holds for its present and its original content, and the hash of the present one. */
+    record DedupKeys(Long id, @Nullable String current, @Nullable String original, String bodyHash) {}
 
     DedupKeys dedupKeys(long id);
 
-    int edit(long id, NewMessage message, @Nullable String dedupKey);
+    /** Replaces the content of a row, and leaves it without a deduplication key. */
+    int edit(long id, NewMessage message);
 
     /** The deduplication keys that edited messages hold for their originals. */
     List<OperatorMapper.Finished> originalKeys(Collection<Long> ids);

@@ -116,16 +116,21 @@ public final class InboxSession {
         }
         boolean wasParked = seen.state() == MessageState.PARKED;
         if (mayHaveWaited && !wasParked && change.state().isOutOfQueue() && holdsBack != null) {
-            Long next = inbox().oldestHeldBack(lane, holdsBack);
-            if (next != null) {
-                inbox().open(next);
-            }
+            openHeldBack(lane, holdsBack);
         }
         boolean parked = change.state() == MessageState.PARKED;
         if (parked || wasParked) {
             parked(seen.id(), parked);
         }
         return true;
+    }
+
+    /** Opens the oldest message of this event that is held back in the lane. The relay holds it back again if it must. */
+    void openHeldBack(Lane lane, String eventKey) {
+        Long next = inbox().oldestHeldBack(lane, eventKey);
+        if (next != null) {
+            inbox().open(next);
+        }
     }
 
     void parked(long row, boolean parked) {

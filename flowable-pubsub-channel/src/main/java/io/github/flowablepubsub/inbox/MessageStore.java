@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -64,7 +65,20 @@ public final class MessageStore {
      *     the same deduplication key
      * @param ignoredConflicts describes those duplicates whose content differs from the message that they repeat
      */
-    public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {}
+    public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {
+
+        /** For a single message that has a row: returns the change that ends it as a duplicate or parks it as a conflict, or null. */
+        public @Nullable RowChange rejection() {
+            if (fresh.isEmpty()) {
+                return new RowChange(
+                        MessageState.DISCARDED, null, null, null, null, "Duplicate of message " + duplicateIds.get(0));
+            }
+            NewMessage keyed = fresh.get(0);
+            return keyed.reason() == null
+                    ? null
+                    : new RowChange(MessageState.PARKED, keyed.reason(), null, null, null, keyed.error());
+        }
+    }
 
     /**
      * How a channel treats deduplication keys.
@@ -117,17 +131,83 @@ public final class MessageStore {
      * @return the message as its row has it now, or the id of the message that it turned out to repeat
      */
     public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
-        Deduplicated result;
-        if (row.dedupKey() == null && message.dedupKey() != null) {
-            result = deduplicateByKey(session, message.channel(), policy, List.of(message), new ArrayList<>());
-        } else {
-            result = new Deduplicated(List.of(message.with(row.messageId(), null, null, null)), List.of(), List.of());
-        }
-        for (NewMessage keyed : result.fresh()) {
-            createLanes(session, keyed.channel(), List.of(keyed));
-            session.inbox().rekey(row.id(), keyed);
-        }
+        Deduplicated result = row.dedupKey() == null ? takeKeyAgain(session, message, policy) : fresh(message, null);
+        result.fresh().forEach(keyed -> move(session, row.id(), row.lane(), row.eventKey(), keyed));
         return result;
+    }
+
+    /**
+     * Replaces the content of a row, and gives it the keys of a new message with that content. Call it under the lock of the row's
+     * present lane. The original keeps its deduplication key, so that a repetition of it stays a duplicate.
+     *
+     * @return the message as its row has it now, or the id of the message that it turned out to repeat
+     */
+    public Deduplicated edit(InboxSession session, InboxMessage row, NewMessage edited, KeyPolicy policy) {
+        ActionMapper actions = session.actions();
+        actions.keepOriginal(
+                row.id(),
+                Objects.requireNonNull(session.operators().content(row.id())).body());
+        ActionMapper.DedupKeys held = actions.dedupKeys(row.id());
+        String current = held.current();
+        if (current != null && !current.equals(held.original())) {
+            session.inbox()
+                    .releaseKeys(
+                            row.channel(), List.of(new OperatorMapper.Finished(row.id(), row.messageId(), current)));
+        }
+        actions.edit(row.id(), edited);
+
+        Deduplicated result = takeKeyAgain(session, edited, policy);
+        // A conflict with the row's own original is none, and neither is one that the operator has already seen on this
+        // row.
+        String wanted = edited.dedupKey();
+        boolean accepted = wanted != null
+                && (wanted.equals(held.original())
+                        || conflictKey(wanted, held.bodyHash(), row.eventKey()).equals(current));
+        if (accepted && !result.fresh().isEmpty()) {
+            result = fresh(edited, result.fresh().get(0).dedupKey());
+        }
+        NewMessage keyed = result.fresh().isEmpty()
+                ? withKey(edited, null)
+                : result.fresh().get(0);
+        move(session, row.id(), row.lane(), row.eventKey(), keyed);
+        return result;
+    }
+
+    /** Deduplicates a message that has a row. It may find its own row holding the key, and is no duplicate of that. */
+    private Deduplicated takeKeyAgain(InboxSession session, NewMessage message, KeyPolicy policy) {
+        if (message.dedupKey() == null) {
+            return fresh(message, null);
+        }
+        Deduplicated result = deduplicateByKey(session, message.channel(), policy, List.of(message), new ArrayList<>());
+        return result.duplicateIds().contains(message.messageId())
+                ? fresh(message, ownKey(session, message, policy))
+                : result;
+    }
+
+    /** Returns which of the message's two possible keys its own row holds. */
+    private @Nullable String ownKey(InboxSession session, NewMessage message, KeyPolicy policy) {
+        Holder conflict = holders(session, message.channel(), policy.window(), List.of(message))
+                .get(conflictKey(message));
+        return conflict != null && conflict.messageId().equals(message.messageId())
+                ? conflict.dedupKey()
+                : message.dedupKey();
+    }
+
+    private static Deduplicated fresh(NewMessage message, @Nullable String dedupKey) {
+        return new Deduplicated(List.of(withKey(message, dedupKey)), List.of(), List.of());
+    }
+
+    private static NewMessage withKey(NewMessage message, @Nullable String dedupKey) {
+        return message.with(message.messageId(), dedupKey, null, null);
+    }
+
+    /** Writes a row's keys. If it leaves its lane or event, the message that it held back there is opened. */
+    private static void move(InboxSession session, long id, Lane from, @Nullable String fromEvent, NewMessage keyed) {
+        createLanes(session, keyed.channel(), List.of(keyed));
+        session.inbox().rekey(id, keyed);
+        if (fromEvent != null && !(from.equals(keyed.lane()) && fromEvent.equals(keyed.eventKey()))) {
+            session.openHeldBack(from, fromEvent);
+        }
     }
 
     private static Set<String> ids(List<NewMessage> messages) {
@@ -248,7 +328,11 @@ public final class MessageStore {
 
     /** A conflict is parked once, however often its publisher sends it. */
     private static String conflictKey(NewMessage message) {
-        return Keys.column(message.dedupKey() + "#" + message.bodyHash() + "#" + message.eventKey());
+        return conflictKey(message.dedupKey(), message.bodyHash(), message.eventKey());
+    }
+
+    private static String conflictKey(@Nullable String dedupKey, String bodyHash, @Nullable String eventKey) {
+        return Keys.column(dedupKey + "#" + bodyHash + "#" + eventKey);
     }
 
     /** What makes them two messages, null when nothing does. One whose event can't be read is known by its content. */

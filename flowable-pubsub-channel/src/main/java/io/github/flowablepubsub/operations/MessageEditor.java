@@ -7,7 +7,6 @@ import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.delivery.KeyReader;
-import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -15,19 +14,20 @@ import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
-import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.inbox.RowChange;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the content of a parked message. The relay recomputes its keys before the next delivery attempt. */
-record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator) {
+/** Checks and previews new content for a parked or waiting message, and writes it with its keys. */
+record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator, MessageStore store) {
     /** Pub/Sub's own limit. */
     private static final int MAX_BYTES = 10_000_000;
 
@@ -64,36 +64,27 @@ record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator 
         return new EditPreview.Event(event.getEventKey(), fields, correlator.matching(channel, event, MAX_RECEIVERS));
     }
 
-    /** Returns why the edit is refused; null if it was written. */
+    /**
+     * Writes the content and its keys, under the lock of the row's lane.
+     *
+     * @param refusal makes the exception for an edit that is refused
+     * @return the change that discards or parks the message because of its new deduplication key; null if it is to be delivered
+     */
     @Nullable
-    String apply(InboxSession session, InboxMessage row, InboxContent content) {
+    RowChange apply(
+            InboxSession session, InboxMessage row, InboxContent content, Function<String, RuntimeException> refusal) {
         Checked checked = check(row, content);
         if (!(checked instanceof Accepted edit)) {
-            return ((Refused) checked).problem();
+            throw refusal.apply(((Refused) checked).problem());
         }
-        ActionMapper actions = session.actions();
-        actions.keepOriginal(
-                row.id(),
-                Objects.requireNonNull(session.operators().content(row.id())).body());
-
-        // The original's key stays taken, so that it remains a duplicate. The key of an earlier edit is released.
-        ActionMapper.DedupKeys held = actions.dedupKeys(row.id());
-        String wanted = edit.message().dedupKey();
-        String current = held.current();
-        if (current != null && !current.equals(wanted) && !current.equals(held.original())) {
-            session.inbox()
-                    .releaseKeys(
-                            row.channel(), List.of(new OperatorMapper.Finished(row.id(), row.messageId(), current)));
-        }
-        boolean holdsWanted = Objects.equals(wanted, current) || Objects.equals(wanted, held.original());
-        actions.edit(row.id(), edit.message(), holdsWanted ? wanted : null);
-        return null;
+        return store.edit(session, row, edit.message(), KeyReader.keyPolicy(edit.channel()))
+                .rejection();
     }
 
     private Checked check(InboxMessage row, InboxContent content) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
-        if (row.state() != MessageState.PARKED) {
-            return new Refused("It is " + row.state() + "; only a parked message can be edited");
+        if (row.state() != MessageState.PARKED && row.state() != MessageState.WAITING) {
+            return new Refused("It is " + row.state() + "; only a parked or waiting message can be edited");
         } else if (row.cleared()) {
             return new Refused("Its body was cleared after policy.retention.payload; publish it again");
         } else if (channel == null) {

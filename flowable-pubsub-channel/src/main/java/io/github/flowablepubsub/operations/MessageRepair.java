@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,16 +101,32 @@ public record MessageRepair(
     RepairResult edit(Seen seen, MessageEditor editor, InboxContent content, String actor, String why) {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.EDIT, actor, why);
         String by = action.actor();
-        Operation edited = (session, row) -> {
-            String problem = editor.apply(session, row, content);
-            if (problem != null) {
-                throw refused(row, problem);
+        Work edited = (session, row) -> {
+            // The guarded change comes first: it locks the row against a wake-up or another operator.
+            // The message gets a full time to live, which one that keeps the reason HELD_BACK would not.
+            Reason reason = row.heldBack() ? null : Reason.named(row.reason());
+            write(session, row, new RowChange(MessageState.OPEN, reason, row.now(), null, null, null), by);
+            RowChange rejection = editor.apply(session, row, content, problem -> refused(row, problem));
+            if (rejection != null) {
+                write(session, current(session, row), rejection, by);
             }
-            return opened(row);
+            // Filed under the corrected key, so that the order still shows the edit when the row is gone.
+            InboxMessage after = current(session, row);
+            String detail = formerState(row) + ", key " + Objects.requireNonNullElse(row.correlationKey(), "unknown");
+            action.audit(session, ActionMapper.Subject.of(after, null), detail);
+            return new Changed(row, after.state(), after.lane());
         };
-        return change(seen, PATIENCE, action, MessageState.OPEN, edited, row -> {
-            logged(row, "edited and retried by " + by + ": " + action.why());
-            events.publish(new InboxEvent.Repaired(InboxEvent.Message.of(row), by));
+        return change(seen, PATIENCE, true, edited, changed -> {
+            InboxEvent.Message message = InboxEvent.Message.of(changed.before());
+            logged(changed.before(), "edited and retried by " + by + ": " + action.why());
+            events.publish(new InboxEvent.Repaired(message, by));
+            if (changed.state() == MessageState.DISCARDED) {
+                logged(changed.before(), "discarded as a duplicate after its edit");
+                events.publish(new InboxEvent.Discarded(message, null, by));
+            } else if (changed.state() == MessageState.PARKED) {
+                logged(changed.before(), "parked as DUPLICATE_CONFLICT after its edit");
+                events.publish(new InboxEvent.Parked(message, Reason.DUPLICATE_CONFLICT, by));
+            }
         });
     }
 
@@ -239,7 +256,15 @@ public record MessageRepair(
         return new NotDoneException(new Refused(row.id(), why));
     }
 
-    /** Changes a message, and tries again while others stand in the way. After the commit the consumer hears of the row as it was. */
+    /** A row as it was, and the state and lane that it has now. */
+    private record Changed(InboxMessage before, MessageState state, Lane lane) {}
+
+    /** Writes a change and its audit entry; may refuse it. */
+    private interface Work {
+        Changed apply(InboxSession session, InboxMessage row);
+    }
+
+    /** Makes one change of state. After the commit, the consumer gets the row as it was. */
     private RepairResult change(
             Seen seen,
             Duration patience,
@@ -247,20 +272,34 @@ public record MessageRepair(
             MessageState to,
             Operation operation,
             Consumer<InboxMessage> committed) {
+        Work work = (session, row) -> {
+            RowChange change = operation.of(session, row);
+            write(session, row, change, action.actor());
+            action.audit(
+                    session, ActionMapper.Subject.of(row, change.triggered().firstInstance()), formerState(row));
+            return new Changed(row, to, row.lane());
+        };
         boolean inLane = seen.state() != MessageState.PARKED || to == MessageState.DONE;
+        return change(seen, patience, inLane, work, changed -> committed.accept(changed.before()));
+    }
+
+    /** Runs the work in a transaction, and retries while the lane is locked or a race is lost. */
+    private RepairResult change(Seen seen, Duration patience, boolean inLane, Work work, Consumer<Changed> committed) {
         long deadline = System.nanoTime() + patience.toNanos();
         int tries = 0;
         int races = 0;
         do {
             try {
-                InboxMessage row = transactions.call(
-                        session -> tryOnce(session, seen, action, inLane, operation),
-                        (session, before) -> isDelivered(session, before, to),
+                Changed changed = transactions.call(
+                        session -> tryOnce(session, seen, inLane, work),
+                        MessageRepair::isDelivered,
                         () -> "row " + seen.id());
-                if (row != null) {
-                    committed.accept(row);
-                    relay.accept(row.lane());
-                    return new Done(seen.id(), to);
+                if (changed != null) {
+                    committed.accept(changed);
+                    Stream.of(changed.before().lane(), changed.lane())
+                            .distinct()
+                            .forEach(relay);
+                    return new Done(seen.id(), changed.state());
                 }
             } catch (NotDoneException e) {
                 return e.result;
@@ -284,14 +323,13 @@ public record MessageRepair(
     }
 
     /** Only a delivery runs the application's code, which may fail after the commit. */
-    private static boolean isDelivered(InboxSession session, InboxMessage before, MessageState to) {
-        InboxMessage now = session.operators().message(before.id());
-        return to == MessageState.DONE && now != null && now.state() == to;
+    private static boolean isDelivered(InboxSession session, Changed changed) {
+        InboxMessage now = session.operators().message(changed.before().id());
+        return changed.state() == MessageState.DONE && now != null && now.state() == MessageState.DONE;
     }
 
-    /** Returns the row as it was; null when the lane is locked. */
-    private static @Nullable InboxMessage tryOnce(
-            InboxSession session, Seen seen, OperatorAction action, boolean inLane, Operation operation) {
+    /** Returns null when the lane is locked. */
+    private static @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
             if (!session.lock(row.lane())) {
@@ -299,30 +337,31 @@ public record MessageRepair(
             }
             row = session.operators().message(seen.id());
         }
-        if (row != null && row.seen().equals(seen)) {
-            if (row.state().successors().isEmpty()) {
-                throw refused(row, "It is " + row.state() + ", which is final");
-            }
-            RowChange change = operation.of(session, row);
-            if (session.change(row, change, action.actor())) {
-                audit(session, action, row, change);
-                return row;
-            }
+        if (row == null || !row.seen().equals(seen)) {
+            throw notAsSeen(session, seen.id());
+        } else if (row.state().successors().isEmpty()) {
+            throw refused(row, "It is " + row.state() + ", which is final");
         }
-        InboxMessage now = session.operators().message(seen.id());
-        throw new NotDoneException(new NotAsSeen(seen.id(), now == null ? null : now.state()));
+        return work.apply(session, row);
     }
 
-    private static void audit(InboxSession session, OperatorAction action, InboxMessage before, RowChange change) {
-        String detail = ("was " + before.state() + " " + Strings.nullToEmpty(before.reason())).strip();
-        InboxMessage subject = before;
-        if (action.kind() == OperatorAction.Kind.EDIT) {
-            // Filed under the corrected key, so that the order still shows the edit when the row is gone.
-            subject = Objects.requireNonNull(session.operators().message(before.id()));
-            detail += ", key " + Objects.requireNonNullElse(before.correlationKey(), "unknown");
+    private static void write(InboxSession session, InboxMessage row, RowChange change, String by) {
+        if (!session.change(row, change, by)) {
+            throw notAsSeen(session, row.id());
         }
-        action.audit(
-                session, ActionMapper.Subject.of(subject, change.triggered().firstInstance()), detail);
+    }
+
+    private static NotDoneException notAsSeen(InboxSession session, long id) {
+        InboxMessage now = session.operators().message(id);
+        return new NotDoneException(new NotAsSeen(id, now == null ? null : now.state()));
+    }
+
+    private static InboxMessage current(InboxSession session, InboxMessage row) {
+        return Objects.requireNonNull(session.operators().message(row.id()));
+    }
+
+    private static String formerState(InboxMessage row) {
+        return ("was " + row.state() + " " + Strings.nullToEmpty(row.reason())).strip();
     }
 
     private RepairResult failed(Seen seen, Throwable failure) {

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.PausedChannels;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.operations.RepairResult.Done;
@@ -67,11 +68,12 @@ public final class PubSubInboxService {
             ChannelRegistry channels,
             MessageRepair repair,
             MessageReader reader,
+            MessageStore store,
             PausedChannels paused) {
         this.transactions = transactions;
         this.channels = channels;
         this.repair = repair;
-        this.editor = new MessageEditor(channels, reader, repair.correlator());
+        this.editor = new MessageEditor(channels, reader, repair.correlator(), store);
         this.control = new ChannelControl(transactions, channels, paused);
     }
 

@@ -71,16 +71,14 @@
     </select>
 
     <select id="dedupKeys" resultType="io.github.flowablepubsub.inbox.ActionMapper$DedupKeys" flushCache="true">
-        select ID_, DEDUP_KEY_, ORIGINAL_DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
+        select ID_, DEDUP_KEY_, ORIGINAL_DEDUP_KEY_, BODY_HASH_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
     </select>
 
-    <!-- A retried row gets new keys only if it has an error, see Rekeying. -->
     <update id="edit">
         update ${prefix}FLW_PUBSUB_INBOX
         set PAYLOAD_ = #{message.content.text,jdbcType=VARCHAR}, PAYLOAD_BYTES_ = #{message.content.bytes,javaType=_byte[],jdbcType=BINARY},
-            ATTRIBUTES_ = #{message.content.attributes}, BODY_HASH_ = #{message.bodyHash}, DEDUP_KEY_ = #{dedupKey,jdbcType=VARCHAR},
-            CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, LAST_ERROR_ = coalesce(LAST_ERROR_, 'Edited')
-        where ID_ = #{id}
+            ATTRIBUTES_ = #{message.content.attributes}, BODY_HASH_ = #{message.bodyHash}, DEDUP_KEY_ = null
+    where ID_ = #{id}
     </update>
 
     <select id="originalKeys" resultType="io.github.flowablepubsub.inbox.OperatorMapper$Finished" flushCache="true">

@@ -59,7 +59,7 @@ export function report(...text) {
  * @param {Question} question
  * @param {string} path
  * @param {object} body
- * @param {string} success
+ * @param {string | ((state?: string) => string)} success the text, or a function of the message's new state
  */
 export async function change(question, path, body, success) {
   const given = await confirmChange(question);
@@ -71,8 +71,10 @@ export async function change(question, path, body, success) {
     const { result, state, why } = await post(path, { ...body, ...given });
     if (result === "notAsSeen") {
       report(`Nothing was done: the message has changed since you looked. It is now ${word(state ?? "gone").toLowerCase()}.`);
+    } else if (result === "done") {
+      report(typeof success === "string" ? success : success(state));
     } else {
-      report(result === "done" ? success : `${why}.`);
+      report(`${why}.`);
     }
   } catch (error) {
     report(`The change was not confirmed: ${errorText(error)}`);

@@ -31,7 +31,17 @@ export function editMessage({ id, payload, payloadIsBase64, attributes, nextAtte
     result,
   ];
   const question = { title: "Edit and retry", content, button, needsReason: true };
-  return change(question, `/messages/${id}/edit`, { payloadIsBase64, nextAttempt }, "The message was edited and retried.");
+  return change(question, `/messages/${id}/edit`, { payloadIsBase64, nextAttempt }, editResult);
+}
+
+/** @param {string} [state] */
+function editResult(state) {
+  if (state === "DISCARDED") {
+    return "The message was edited, and discarded: it is now a duplicate of another message.";
+  }
+  return state === "PARKED"
+    ? "The message was edited, and parked: another message has its deduplication key and different content."
+    : "The message was edited and retried.";
 }
 
 /** @param {Preview["events"][number]} event */

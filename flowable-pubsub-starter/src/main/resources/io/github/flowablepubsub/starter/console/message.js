@@ -82,7 +82,7 @@ function showButtons(message) {
     "p",
     { class: "actions" },
     message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
-    message.state === "PARKED" && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
+    ["PARKED", "WAITING"].includes(message.state) && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
     el("button", { click: () => act("discard", message) }, "Discard"),
   );
 }
