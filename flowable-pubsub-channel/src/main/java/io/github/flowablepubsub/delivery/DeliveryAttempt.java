@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.github.flowablepubsub.channel.ChannelPolicy.BufferPolicy;
-import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
@@ -23,8 +21,6 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -142,8 +138,7 @@ final class DeliveryAttempt implements AutoCloseable {
     }
 
     private Outcome correlateUnlessExpired(InboxSession session, InboxRow message, LaneOrder order) {
-        if (message.expired()
-                && !expiresAt(session, message, timeToLive(message)).isAfter(message.now())) {
+        if (message.expired() && new Expiry(session, message, channel.config()).hasExpiredWaiting()) {
             String event = String.valueOf(message.eventKey());
             return message.reason() == Reason.NO_EVENT_DEFINITION
                     ? Outcome.unknownEvent(event)
@@ -168,48 +163,14 @@ final class DeliveryAttempt implements AutoCloseable {
 
     /** Decides what becomes of the row: {@code DONE} if every receiver was moved. */
     RowChange decide(InboxSession session, InboxRow message, Outcome result) {
-        TimeToLive timeToLive = timeToLive(message);
+        Expiry expiry = new Expiry(session, message, channel.config());
         Decision.Facts facts = new Decision.Facts(
                 message,
-                expiresAt(session, message, timeToLive),
-                timeToLive,
+                result.reason() == null ? message.now() : expiry.end(), // a delivery needs no statements for it
+                expiry.timeToLive(),
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.diagnose(session, channel, message));
         return Decision.decide(result, facts, channel.config().policy(message.eventKey()));
-    }
-
-    /**
-     * Returns when the message expires. Its time to live counts from its receipt, or from the last delivery for the same event and key
-     * if that is later. So each message behind a slow process gets the full time.
-     */
-    private static OffsetDateTime expiresAt(InboxSession session, InboxRow message, TimeToLive timeToLive) {
-        OffsetDateTime expires = message.expiresAt() != null && message.attempts() > 0
-                ? message.expiresAt()
-                : message.waitsFrom().plus(timeToLive.duration());
-        if (expires.isAfter(message.now()) || timeToLive.duration().isZero()) {
-            return expires;
-        }
-        // The time to live also restarts when the channel is resumed: no message expires because of a pause.
-        return Stream.of(
-                        session.inbox().lastDelivery(message),
-                        session.actions().pauseChangedAt(message.lane().channel()))
-                .filter(Objects::nonNull)
-                .map(restart -> restart.plus(timeToLive.duration()))
-                .filter(expires::isBefore)
-                .max(OffsetDateTime::compareTo)
-                .orElse(expires);
-    }
-
-    private TimeToLive timeToLive(InboxRow message) {
-        BufferPolicy buffer = channel.config().policy(message.eventKey()).buffer();
-        if (buffer.timeToLiveAttribute() == null) {
-            return buffer.of(Map.of());
-        }
-        try {
-            return buffer.of(message.content().attributeMap());
-        } catch (RuntimeException e) { // changed by hand
-            return new TimeToLive(buffer.timeToLive(), "its attributes can't be read");
-        }
     }
 
     /**

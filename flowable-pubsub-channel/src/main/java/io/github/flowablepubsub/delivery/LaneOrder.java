@@ -50,7 +50,7 @@ public final class LaneOrder {
         return policy.order().equals("strict");
     }
 
-    private static boolean waitsForParked(ChannelPolicy policy) {
+    static boolean waitsForParked(ChannelPolicy policy) {
         return policy.parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
     }
 

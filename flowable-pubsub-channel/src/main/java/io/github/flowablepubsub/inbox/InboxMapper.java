@@ -149,6 +149,15 @@ public interface InboxMapper {
         return found.isEmpty() ? null : found.get(0).finishedAt();
     }
 
+    /** Finds messages of this row's channel, tenant, event and key that were stored shortly before it and discarded on expiry; newest first. */
+    List<Delivered> expired(InboxRow row);
+
+    /** Returns when a message of this row's event and key was last discarded on expiry; null if none was. */
+    default @Nullable OffsetDateTime lastExpiry(InboxRow row) {
+        List<Delivered> found = row.correlationKey() == null || row.eventKey() == null ? List.of() : expired(row);
+        return found.isEmpty() ? null : found.get(0).finishedAt();
+    }
+
     // ---- waiting for a subscription, and waking up
 
     record WaitingRow(Long id, String channelKey, String channelTenantId, String orderKey) {

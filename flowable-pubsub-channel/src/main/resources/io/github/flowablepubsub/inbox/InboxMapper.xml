@@ -241,17 +241,27 @@
     </update>
 
     <!-- Of a busy key no more are looked at: it must not make parking dear. -->
-    <select id="delivered" resultType="io.github.flowablepubsub.inbox.InboxMapper$Delivered" flushCache="true">
-        <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
-            select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_,
-                <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
+    <sql id="predecessors">
+    <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
+            select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
+             <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
             from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
             order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
         where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}
             and n.TENANT_ID_ = (select TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
-            and n.EVENT_KEY_ = #{eventKey} and n.STATE_ = 'DONE'
-        order by n.ID_ desc
-    </select>
+            and n.EVENT_KEY_ = #{eventKey}
+  </sql>
+
+  <select id="delivered" resultType="io.github.flowablepubsub.inbox.InboxMapper$Delivered" flushCache="true">
+    <include refid="predecessors"/> and n.STATE_ = 'DONE'
+    order by n.ID_ desc
+  </select>
+
+  <select id="expired" resultType="io.github.flowablepubsub.inbox.InboxMapper$Delivered" flushCache="true">
+    <include refid="predecessors"/>
+      and n.STATE_ = 'DISCARDED' and n.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and n.FINISHED_BY_ is null
+    order by n.ID_ desc
+  </select>
 
     <insert id="addMatchKeys">
         insert into ${prefix}FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_) values

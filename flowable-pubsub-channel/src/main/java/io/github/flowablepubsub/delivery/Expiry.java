@@ -1,0 +1,109 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.ChannelPolicy.BufferPolicy;
+import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
+import io.github.flowablepubsub.inbox.ActionMapper;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.InboxRow;
+import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.inbox.Reason;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a message's time to live ends. It counts from the receipt or the last repair, and starts again whenever something other
+ * than a missing receiver has kept the message: a pause, a parked message, or the deliveries before it. For one transaction.
+ */
+final class Expiry {
+
+    /** The message that expires opens its successor in the same transaction, so their times differ by less than this. */
+    private static final Duration SAME_TRANSACTION = Duration.ofSeconds(1);
+
+    private final InboxSession session;
+    private final InboxRow row;
+    private final ChannelPolicy channelPolicy;
+    private final TimeToLive timeToLive;
+
+    Expiry(InboxSession session, InboxRow row, ChannelConfig channel) {
+        this.session = session;
+        this.row = row;
+        this.channelPolicy = channel.policy();
+        this.timeToLive = timeToLive(row, channel.policy(row.eventKey()).buffer());
+    }
+
+    private static TimeToLive timeToLive(InboxRow row, BufferPolicy buffer) {
+        if (buffer.timeToLiveAttribute() == null) {
+            return buffer.of(Map.of());
+        }
+        try {
+            return buffer.of(row.content().attributeMap());
+        } catch (RuntimeException e) { // the column was changed by SQL
+            return new TimeToLive(buffer.timeToLive(), "its attributes can't be read");
+        }
+    }
+
+    TimeToLive timeToLive() {
+        return timeToLive;
+    }
+
+    /**
+     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was opened in time gets
+     * its attempt, however long the relay takes to reach it.
+     */
+    boolean hasExpiredWaiting() {
+        return row.expired() && !end().isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
+    }
+
+    /** Returns when the time to live ends. */
+    OffsetDateTime end() {
+        Duration duration = timeToLive.duration();
+        OffsetDateTime end = row.expiresAt() != null && row.attempts() > 0
+                ? row.expiresAt()
+                : row.waitsFrom().plus(duration);
+        if (duration.isZero()) {
+            return end;
+        }
+        List<@Nullable OffsetDateTime> restarts = new ArrayList<>();
+        if (row.reason() == Reason.HELD_BACK) {
+            restarts.add(releaseFromParked());
+            restarts.add(lastRepair());
+        }
+        // These can be read at any later time, so they cost a statement only when the message would otherwise expire.
+        if (!end.isAfter(row.now())) {
+            restarts.add(session.inbox().lastDelivery(row));
+            restarts.add(session.actions().pauseChangedAt(row.lane().channel()));
+        }
+        for (OffsetDateTime restart : restarts) {
+            if (restart != null && restart.plus(duration).isAfter(end)) {
+                end = restart.plus(duration);
+            }
+        }
+        return end;
+    }
+
+    /**
+     * Returns when a held-back message was released, if a parked message may have held it. A parked row may be deleted by SQL without a
+     * trace, so only one release is ruled out: by the expiry of a message that waited for the same receiver.
+     */
+    private @Nullable OffsetDateTime releaseFromParked() {
+        OffsetDateTime released = row.nextAttempt();
+        if (released == null || !LaneOrder.waitsForParked(channelPolicy)) {
+            return null;
+        }
+        OffsetDateTime expiry = session.inbox().lastExpiry(row);
+        return expiry != null && expiry.isAfter(released.minus(SAME_TRANSACTION)) ? null : released;
+    }
+
+    /** Holding a row back clears its {@code NEXT_ATTEMPT_}, which had the time of the repair. */
+    private @Nullable OffsetDateTime lastRepair() {
+        List<AuditEntry> actions = session.actions().auditBy(ActionMapper.AuditColumn.INBOX_ID_, List.of(row.id()), 1);
+        return actions.isEmpty() ? null : actions.get(0).at();
+    }
+}
