@@ -7,17 +7,10 @@ import com.google.api.gax.core.NoCredentialsProvider;
 import com.google.api.gax.grpc.GrpcTransportChannel;
 import com.google.api.gax.rpc.ClientContext;
 import com.google.auth.Credentials;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One gRPC connection for several subscribers. It closes when the last one has ended. Thread safe. */
 final class SharedTransport {
@@ -58,49 +51,10 @@ final class SharedTransport {
         }
     }
 
-    /** One subscriber's view of the connection. Shutting it down releases the streams that were reserved for it. */
-    ManagedChannel lease(int reserved, List<ClientInterceptor> interceptors) {
+    /** Returns one subscriber's view of the connection. Shutting it down releases the streams that were reserved for it. */
+    TransportLease lease(int reserved, List<ClientInterceptor> interceptors) {
         var transport = (GrpcTransportChannel) Objects.requireNonNull(context.getTransportChannel());
-        Channel channel = ClientInterceptors.intercept(transport.getChannel(), interceptors);
-        AtomicBoolean released = new AtomicBoolean();
-        return new ManagedChannel() {
-            @Override
-            public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-                return channel.newCall(method, options);
-            }
-
-            @Override
-            public String authority() {
-                return channel.authority();
-            }
-
-            @Override
-            public ManagedChannel shutdown() {
-                if (released.compareAndSet(false, true)) {
-                    release(reserved);
-                }
-                return this;
-            }
-
-            @Override
-            public ManagedChannel shutdownNow() {
-                return shutdown();
-            }
-
-            @Override
-            public boolean isShutdown() {
-                return released.get();
-            }
-
-            @Override
-            public boolean isTerminated() {
-                return released.get();
-            }
-
-            @Override
-            public boolean awaitTermination(long timeout, TimeUnit unit) {
-                return released.get();
-            }
-        };
+        return new TransportLease(
+                ClientInterceptors.intercept(transport.getChannel(), interceptors), () -> release(reserved));
     }
 }
