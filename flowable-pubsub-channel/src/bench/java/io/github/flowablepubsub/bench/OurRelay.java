@@ -5,11 +5,11 @@ import io.github.flowablepubsub.channel.EventDefinitions;
 import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.delivery.Concurrency;
 import io.github.flowablepubsub.delivery.FailureClassifier;
+import io.github.flowablepubsub.delivery.NodeCapacity;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -95,7 +95,7 @@ record OurRelay(boolean handedOver) implements Side {
     /** A relay whose deliveries do nothing. */
     static Relay relay(Node node, int threads, Consumer<String> done) {
         return new Relay(
-                new Concurrency(threads, threads, threads),
+                new NodeCapacity(new Concurrency(threads, threads, threads), Long.MAX_VALUE, node.channels()),
                 new RunningDeliveries(Duration.ofMinutes(1), Duration.ZERO),
                 SWEEP_INTERVAL,
                 node.transactions(),
@@ -103,7 +103,6 @@ record OurRelay(boolean handedOver) implements Side {
                 node.channels(),
                 new MessageReader(
                         new EventDefinitions(node.eventRegistry()), new DelegateExpressions(node.eventRegistry())),
-                new MessageMemory(Long.MAX_VALUE),
                 new Nothing(node),
                 new EventPublisher(List.of(), Node.done(done)),
                 FailureClassifier.standard(),

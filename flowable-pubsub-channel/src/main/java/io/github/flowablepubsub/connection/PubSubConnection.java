@@ -134,7 +134,7 @@ public record PubSubConnection(
         Client.require();
         Subscriber.Builder builder = Subscriber.newBuilder(fullName, receiver)
                 .setParallelPullCount(settings.parallelPullCount())
-                .setFlowControlSettings(flowControl(settings, Long.MAX_VALUE))
+                .setFlowControlSettings(flowControl(settings))
                 .setMaxAckExtensionPeriodDuration(settings.maxAckExtension());
         if (Client.HAS_SHUTDOWN_SETTINGS) {
             ShutdownTimeout.set(builder, stop);
@@ -142,11 +142,11 @@ public record PubSubConnection(
         return builder;
     }
 
-    static FlowControlSettings flowControl(ConsumerSettings settings, long maxBytes) {
+    private static FlowControlSettings flowControl(ConsumerSettings settings) {
         return FlowControlSettings.newBuilder()
                 .setMaxOutstandingElementCount(settings.maxOutstandingMessages())
-                .setMaxOutstandingRequestBytes(Math.max(
-                        1, Math.min(maxBytes, settings.maxOutstandingBytes().bytes())))
+                .setMaxOutstandingRequestBytes(
+                        Math.max(1, settings.maxOutstandingBytes().bytes()))
                 .build();
     }
 

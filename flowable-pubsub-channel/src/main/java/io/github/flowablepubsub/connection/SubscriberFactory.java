@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.connection;
 
 import com.google.api.core.ApiService;
+import com.google.api.gax.batching.FlowControlSettings;
 import com.google.api.gax.core.FixedExecutorProvider;
 import com.google.api.gax.grpc.GrpcTransportChannel;
 import com.google.api.gax.rpc.FixedTransportChannelProvider;
@@ -10,7 +11,6 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.grpc.ClientInterceptor;
-import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +32,10 @@ public final class SubscriberFactory {
     private final ScheduledExecutorService callbacks = executor("pubsub-receive", 1);
 
     private final Map<PubSubConnection, AtomicReference<@Nullable SharedTransport>> newest = new ConcurrentHashMap<>();
-    private final long maxOutstandingBytes;
     private final Duration stopTimeout;
 
-    public SubscriberFactory(long maxOutstandingBytes, Duration stopTimeout) {
-        this.maxOutstandingBytes = maxOutstandingBytes;
+    public SubscriberFactory(Duration stopTimeout) {
+
         this.stopTimeout = stopTimeout;
     }
 
@@ -44,21 +43,23 @@ public final class SubscriberFactory {
      * A subscriber that is not started yet.
      *
      * @param retireConnection call when its connection is dead: later subscribers get a new one
+     * @param refuseStreams call to keep it from opening further streams, while it still extends and acks its messages
      */
-    public record Built(Subscriber subscriber, Runnable retireConnection) {}
+    public record Built(Subscriber subscriber, Runnable retireConnection, Runnable refuseStreams) {}
 
     /** Builds a subscriber with so many threads that call the receiver; 0 for a receiver that never blocks, and can use the shared thread */
     public Built build(
             PubSubConnection connection,
             String subscription,
             ConsumerSettings settings,
+            FlowControlSettings flowControl,
             List<ClientInterceptor> interceptors,
             int ownThreads,
             MessageReceiver receiver)
             throws IOException {
         Subscriber.Builder builder = connection
                 .subscriberBuilder(subscription, settings, receiver, stopTimeout)
-                .setFlowControlSettings(PubSubConnection.flowControl(settings, maxOutstandingBytes))
+                .setFlowControlSettings(flowControl)
                 .setSystemExecutorProvider(FixedExecutorProvider.create(background))
                 .setExecutorProvider(FixedExecutorProvider.create(
                         ownThreads == 0 ? callbacks : executor("pubsub-deliver-%d", ownThreads)));
@@ -67,7 +68,7 @@ public final class SubscriberFactory {
             all.add(new EmulatorKeepAlive(background)); // next to the client: the others see real responses only
         }
         SharedTransport transport = reserve(connection, settings.parallelPullCount());
-        ManagedChannel lease = transport.lease(settings.parallelPullCount(), all);
+        TransportLease lease = transport.lease(settings.parallelPullCount(), all);
         try {
             Subscriber subscriber = builder.setChannelProvider(
                             FixedTransportChannelProvider.create(GrpcTransportChannel.create(lease)))
@@ -75,6 +76,11 @@ public final class SubscriberFactory {
                     .build();
             subscriber.addListener(
                     new ApiService.Listener() {
+                        @Override
+                        public void stopping(ApiService.State from) {
+                            lease.refuseStreams();
+                        }
+
                         @Override
                         public void terminated(ApiService.State from) {
                             lease.shutdown();
@@ -86,7 +92,7 @@ public final class SubscriberFactory {
                         }
                     },
                     Runnable::run);
-            return new Built(subscriber, transport::retire);
+            return new Built(subscriber, transport::retire, lease::refuseStreams);
         } catch (RuntimeException | Error e) {
             lease.shutdown();
             throw e;

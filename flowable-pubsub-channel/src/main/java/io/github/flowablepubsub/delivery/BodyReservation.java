@@ -1,28 +1,55 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageMemory;
+import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
-/** The memory that one delivery attempt holds for the largest body that it reads. */
+/** The memory that one delivery holds for the largest body that it reads. It never blocks. Confined to one thread at a time. */
 final class BodyReservation implements AutoCloseable {
 
-    private final MessageMemory memory;
-    private MessageMemory.@Nullable Reservation reservation;
-    private long reserved;
+    /** Rolls a delivery back because its memory is not granted yet. The reservation keeps its turn. */
+    static final class NotGrantedException extends FlowableException {
+        private static final long serialVersionUID = 1L;
 
-    BodyReservation(MessageMemory memory) {
-        this.memory = memory;
+        private NotGrantedException() {
+            super("The node has no memory for a large body of this key yet");
+            setLogged(false);
+        }
     }
 
-    /** False if the node has no room now. Nothing is reserved then, so attempts never wait for each other's share. */
-    boolean growTo(long bytes) {
-        if (bytes <= Math.max(reserved, MessageMemory.SMALL)) {
-            return true;
+    private final MessageMemory memory;
+    private final ChannelId channel;
+    private final Runnable onGrant;
+    private MessageMemory.@Nullable Reservation reservation;
+
+    BodyReservation(MessageMemory memory, ChannelId channel, Runnable onGrant) {
+        this.memory = memory;
+        this.channel = channel;
+        this.onGrant = onGrant;
+    }
+
+    /**
+     * Makes sure that so many bytes are reserved. A smaller reservation is released first, so that deliveries never wait for each other
+     * while they hold memory.
+     *
+     * @throws NotGrantedException if the request has to wait
+     */
+    void growTo(long bytes) {
+        if (bytes <= MessageMemory.SMALL) {
+            return;
         }
-        close();
-        reservation = memory.tryReserve(bytes);
-        reserved = reservation == null ? 0 : bytes;
-        return reservation != null;
+        if (reservation == null || reservation.bytes() < bytes) {
+            close();
+            reservation = memory.request(channel, bytes, onGrant);
+        }
+        if (!reservation.isGranted()) {
+            throw new NotGrantedException();
+        }
+    }
+
+    boolean isGranted() {
+        return reservation != null && reservation.isGranted();
     }
 
     @Override
@@ -30,7 +57,6 @@ final class BodyReservation implements AutoCloseable {
         if (reservation != null) {
             reservation.close();
             reservation = null;
-            reserved = 0;
         }
     }
 }

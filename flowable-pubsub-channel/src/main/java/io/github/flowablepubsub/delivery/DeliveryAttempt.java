@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * One try to deliver a message. Within a transaction, and under the lock of the message's lane, it triggers the receivers and writes what
  * becomes of the row. It remembers how far it came: when the transaction fails, that says what the failure means.
  */
-final class DeliveryAttempt implements AutoCloseable {
+final class DeliveryAttempt {
 
     /** Tries without a pause, the first included, of a message that loses the race for its receiver. */
     static final int MAX_TRIES = 3;
@@ -58,12 +58,12 @@ final class DeliveryAttempt implements AutoCloseable {
     private @Nullable String failedAt;
 
     /** What all attempts of a node work with. */
-    record Shared(Correlator correlator, FailureJudge judge, MessageMemory memory, RunningDeliveries deliveries) {}
+    record Shared(Correlator correlator, FailureJudge judge, RunningDeliveries deliveries) {}
 
-    DeliveryAttempt(Shared shared, RegisteredChannel channel) {
+    DeliveryAttempt(Shared shared, RegisteredChannel channel, BodyReservation memory) {
         this.correlator = shared.correlator();
         this.judge = shared.judge();
-        this.memory = new BodyReservation(shared.memory());
+        this.memory = memory;
         this.deliveries = shared.deliveries();
         this.channel = channel;
     }
@@ -74,29 +74,35 @@ final class DeliveryAttempt implements AutoCloseable {
         return row;
     }
 
-    /** Reserves memory for a large body until the attempt is closed; false if the node has none to spare now. */
-    boolean reserve(long bodyBytes) {
-        return memory.growTo(bodyBytes);
-    }
-
-    /** The memory that the message's body takes, inflated too. Loads a large body, so reserve its stored size first. */
-    long bytesInMemory(InboxSession session, InboxRow message) {
+    /**
+     * Reserves memory for a large body, with its inflated size too.
+     *
+     * @throws BodyReservation.NotGrantedException if the node has none to spare now
+     */
+    void reserveMemory(InboxSession session, InboxRow message) {
+        memory.growTo(message.bodyBytes());
         byte[] body = message.bodyBytes() > MessageMemory.SMALL
                 ? load(session, message).body()
                 : message.payloadBytes();
-        return message.bodyBytes() + inflatedSize(body);
+        memory.growTo(message.bodyBytes() + inflatedSize(body));
     }
 
     private long inflatedSize(byte @Nullable [] body) {
         return body == null ? 0 : channel.inflatedSize(UnsafeByteOperations.unsafeWrap(body));
     }
 
-    @Override
-    public void close() {
-        if (running != null) {
-            running.end();
+    /** Registers the delivery as running, before the application's code is called for it. */
+    RunningDeliveries.Running begin(InboxRow message) {
+        row = message;
+        if (running == null) {
+            running = deliveries.begin(message, Duration.ofNanos(System.nanoTime() - start));
         }
-        memory.close();
+        return running;
+    }
+
+    /** Ends the registration, and returns whether the row was marked as {@code IN_WORK} meanwhile. May be called again. */
+    boolean end() {
+        return running != null && running.end();
     }
 
     /** Loads the message that this attempt is for. Failures from here on are recorded on its row. */
@@ -117,16 +123,13 @@ final class DeliveryAttempt implements AutoCloseable {
 
     /** If in doubt, yes: the older message then gets an attempt of its own, which also records why it cannot be read. */
     private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
-        if (!reserve(older.bodyBytes())) {
-            return true;
-        }
+        memory.growTo(older.bodyBytes());
         InboxMessage message = session.operators().message(older.id());
         InboxContent content = session.operators().content(older.id());
         if (message == null || content == null) {
             return false;
-        } else if (!reserve(older.bodyBytes() + inflatedSize(content.bytes()))) {
-            return true;
         }
+        memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
         try {
             return correlator.reasonToWait(
                             channel,
@@ -150,11 +153,11 @@ final class DeliveryAttempt implements AutoCloseable {
                     "The message was finished, and its body cleared after policy.retention.payload;"
                             + " to have it delivered, publish it again");
         }
-        running = deliveries.begin(message, Duration.ofNanos(System.nanoTime() - start));
         BooleanSupplier isNext = () -> order.isNext(message, older -> mayHaveReceiver(session, older));
         try {
-            return running.withTimeout(
-                    () -> correlator.correlate(channel, load(session, message), isNext, () -> matched = true));
+            return begin(message)
+                    .withTimeout(
+                            () -> correlator.correlate(channel, load(session, message), isNext, () -> matched = true));
         } catch (RuntimeException | Error e) {
             failedAt = matched ? Receivers.lastActivity() : null;
             throw e;

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,7 @@ final class DeliveryReporter {
 
     private final Map<Warning, Integer> warnings = new ConcurrentHashMap<>();
     private final EventPublisher events;
-    private final AtomicLong changes = new AtomicLong();
+
     private final AtomicInteger beganToWait = new AtomicInteger();
 
     /** When a nacked message was logged last, by channel and reason. */
@@ -62,12 +61,6 @@ final class DeliveryReporter {
     void changed(InboxRow row, RowChange change, Duration took, boolean job) {
         log(row, change, job);
         publish(row, change, took);
-        changes.incrementAndGet();
-    }
-
-    /** How many rows this node has changed; goes up while messages move. */
-    long changes() {
-        return changes.get();
     }
 
     /** A message without a row was nacked. */

@@ -18,7 +18,7 @@ import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public record DirectDelivery(
         MessageStore store,
         DeliveryAttempt.Shared attempts,
         DeliveryReporter reporter,
-        Semaphore connections) {
+        NodeCapacity capacity) {
 
     public enum Result {
         /** Committed with its row. */
@@ -43,6 +43,8 @@ public record DirectDelivery(
         DUPLICATE,
         /** Rolled back, no row is left. */
         REJECTED,
+        /** Rolled back: the channel is paused. The message is not at fault, and must not be nacked. */
+        PAUSED,
         /** Rolled back: the database does not answer. */
         DATABASE_AWAY
     }
@@ -51,6 +53,16 @@ public record DirectDelivery(
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** Rolls back the row of a message whose channel is paused. */
+    private static final class PausedException extends FlowableException {
+        private static final long serialVersionUID = 1L;
+
+        PausedException() {
+            super("The channel is paused");
+            setLogged(false);
+        }
+    }
 
     /** Rolls back what the transaction has written so far. */
     private static final class RejectedException extends FlowableException {
@@ -64,17 +76,30 @@ public record DirectDelivery(
         }
     }
 
-    /** Delivers a message on this thread, and hands over what was committed; never throws. */
-    public Result deliver(NewMessage message, Consumer<MessageStore.Deduplicated> committed) {
-        connections.acquireUninterruptibly();
+    /**
+     * Delivers a message on this thread, and hands over what was committed; never throws.
+     *
+     * @param stopped asked after the wait for a connection, which may outlast the consumer
+     */
+    public Result deliver(NewMessage message, BooleanSupplier stopped, Consumer<MessageStore.Deduplicated> committed) {
         try {
-            return tryForAWhile(message, committed);
+            capacity.acquireConnection(message.channel());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Result.REJECTED;
+        }
+        // The caller has reserved the message's own body. This is for older rows of its key.
+        try (BodyReservation memory = new BodyReservation(capacity.delivering(), message.channel(), () -> {})) {
+            return stopped.getAsBoolean() ? Result.REJECTED : tryForAWhile(message, memory, committed);
+        } catch (PausedException e) {
+            return Result.PAUSED;
         } finally {
-            connections.release();
+            capacity.releaseConnection(message.channel());
         }
     }
 
-    private Result tryForAWhile(NewMessage message, Consumer<MessageStore.Deduplicated> committed) {
+    private Result tryForAWhile(
+            NewMessage message, BodyReservation memory, Consumer<MessageStore.Deduplicated> committed) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         var lane = message.lane();
         for (int tries = 1; ; tries++) {
@@ -82,7 +107,7 @@ public record DirectDelivery(
             if (channel == null) {
                 return Result.REJECTED; // undeployed meanwhile
             }
-            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel);
+            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel, memory);
             RejectedException rejected;
             var missing = lane;
             try {
@@ -93,6 +118,10 @@ public record DirectDelivery(
                 attempt.report(reporter);
                 committed.accept(found);
                 return found.fresh().isEmpty() ? Result.DUPLICATE : Result.DELIVERED;
+            } catch (PausedException e) {
+                throw e;
+            } catch (BodyReservation.NotGrantedException e) {
+                rejected = new RejectedException(Reason.HELD_BACK, e.getMessage());
             } catch (RejectedException e) {
                 rejected = e;
             } catch (RuntimeException | Error failure) {
@@ -111,7 +140,7 @@ public record DirectDelivery(
                     return Result.DATABASE_AWAY;
                 }
             } finally {
-                attempt.close();
+                attempt.end();
             }
             // Others of its key, or a lock, may be out of the way in a moment.
             boolean soonOver = rejected.reason == Reason.HELD_BACK || rejected.reason == Reason.INFRASTRUCTURE_FAILED;
@@ -147,7 +176,7 @@ public record DirectDelivery(
                 new LaneOrder(session, message.lane(), channel.config().policy());
         InboxRow row = order.candidate();
         if (row == null) {
-            throw new RejectedException(Reason.HELD_BACK, "the channel is paused");
+            throw new PausedException();
         } else if (!row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }

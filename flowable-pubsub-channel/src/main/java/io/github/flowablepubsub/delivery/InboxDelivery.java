@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.delivery;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -16,11 +14,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class InboxDelivery {
 
     private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(250);
-
-    /** Until a large body is tried again while others take up the node's memory. */
-    private static final Duration NO_MEMORY = Duration.ofMillis(250);
 
     /** So that any time that a person has written into a row can be waited for. */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
@@ -55,12 +46,7 @@ final class InboxDelivery {
 
     private final Consumer<Lane> relay;
 
-    /** Rows that this node delivers now, each with the calls of {@link #markLongSteps} since then. */
-    private final Map<Long, Integer> inWork = new ConcurrentHashMap<>();
-
-    /** The bytes that rows wait for, so that a body is not inflated again each time that its row asks for room. */
-    private final Map<Long, Long> neededBytes =
-            CacheBuilder.newBuilder().maximumSize(50_000).<Long, Long>build().asMap();
+    private final MemoryWaits memoryWaits;
 
     InboxDelivery(
             InboxTransactions transactions,
@@ -68,7 +54,9 @@ final class InboxDelivery {
             DeliveryAttempt.Shared attempts,
             DeliveryReporter reporter,
             Rekeying rekeying,
+            MemoryWaits memoryWaits,
             Consumer<Lane> relay) {
+        this.memoryWaits = memoryWaits;
         this.rekeying = rekeying;
 
         this.relay = relay;
@@ -78,16 +66,26 @@ final class InboxDelivery {
         this.reporter = reporter;
     }
 
+    /** What a visit to a lane came to. */
+    enum Visit {
+        /** The lane has no open message. */
+        EMPTY,
+        /** Its message is locked, not due, or waits for memory. */
+        UNCHANGED,
+        /** A row was changed. */
+        PROGRESS
+    }
+
     /**
-     * When a lane is to be looked at again.
+     * When a lane is to be visited again.
      *
      * @param after zero for at once, null for when it is offered again
      */
-    record Next(@Nullable Duration after, boolean wasEmpty) {
+    record Next(@Nullable Duration after, Visit visit) {
 
-        static final Next IDLE = new Next(null, false);
-        static final Next EMPTY = new Next(null, true);
-        static final Next AGAIN = new Next(Duration.ZERO, false);
+        static final Next IDLE = new Next(null, Visit.UNCHANGED);
+        static final Next EMPTY = new Next(null, Visit.EMPTY);
+        static final Next AGAIN = new Next(Duration.ZERO, Visit.UNCHANGED);
 
         static Next againIf(boolean more) {
             return more ? AGAIN : IDLE;
@@ -95,38 +93,62 @@ final class InboxDelivery {
 
         static Next in(Duration delay) {
             Duration atLeast = delay.compareTo(Duration.ZERO) > 0 ? delay : Duration.ofMillis(1);
-            return new Next(atLeast.compareTo(LONGEST_PAUSE) < 0 ? atLeast : LONGEST_PAUSE, false);
+            return new Next(atLeast.compareTo(LONGEST_PAUSE) < 0 ? atLeast : LONGEST_PAUSE, Visit.UNCHANGED);
+        }
+
+        Next afterProgress() {
+            return new Next(after, Visit.PROGRESS);
         }
     }
 
-    /** What the earlier transactions of one delivery have found out. */
+    /** What the transactions of one visit to a lane share. */
     private static final class Progress {
+        final BodyReservation memory;
+        final InWorkMark mark = new InWorkMark();
         int tries = 1;
 
         /** The row is marked as in work, but nobody holds its lane. Its node has died, or is about to record a failure. */
         boolean foundAbandoned;
 
-        /** Its node has had {@link #UNTIL_RECORDED}. */
+        /** The node that marked the row has had {@link #UNTIL_RECORDED}. */
         boolean waitedForItsNode;
 
         boolean rekeying;
         boolean keysRefused;
+
+        Progress(BodyReservation memory) {
+            this.memory = memory;
+        }
     }
 
     /**
      * Delivers the oldest open message of this lane.
      *
-     * @return when to look at this lane again
+     * @return when to visit this lane again
      * @throws RuntimeException when the database failed; nothing is changed then
      */
     Next deliver(Lane lane) {
-        Progress progress = new Progress();
-        Next next = tryUntilRecorded(lane, progress);
-        if (progress.foundAbandoned) {
-            Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
-            progress.waitedForItsNode = true;
+        Progress progress = new Progress(memoryWaits.claim(lane));
+        boolean waitsForMemory = false;
+        Next next;
+        try {
             next = tryUntilRecorded(lane, progress);
+            if (progress.foundAbandoned) {
+                Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
+                progress.waitedForItsNode = true;
+                next = tryUntilRecorded(lane, progress);
+            }
+        } catch (BodyReservation.NotGrantedException e) {
+            waitsForMemory = true;
+            next = Next.IDLE;
+        } finally {
+            if (waitsForMemory) {
+                memoryWaits.keep(lane, progress.memory);
+            } else {
+                progress.memory.close();
+            }
         }
+        progress.mark.removeLeftover(transactions);
         return next;
     }
 
@@ -136,12 +158,12 @@ final class InboxDelivery {
             return Next.IDLE; // a node that knows the channel delivers it
         }
         for (; ; progress.tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel);
+            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel, progress.memory);
             progress.rekeying = false;
             try {
-                Next next = attempt.inTransaction(
-                        transactions, session -> deliverNext(session, channel, lane, attempt, progress));
-                return reportAndLookAgain(attempt, next);
+                return reportAndLookAgain(attempt, tryOnce(channel, lane, attempt, progress));
+            } catch (BodyReservation.NotGrantedException e) {
+                throw e;
             } catch (RuntimeException | Error failure) {
                 InboxRow row = attempt.row();
                 boolean lastTry = progress.tries >= DeliveryAttempt.MAX_TRIES;
@@ -155,24 +177,18 @@ final class InboxDelivery {
                 if (!lastTry && progress.rekeying && (refused || DatabaseFailures.isDuplicateKey(failure))) {
                     progress.keysRefused = refused;
                 } else if (lastTry || !attempt.lostRace(transactions, failure)) {
-                    return recordFailure(channel, row, attempt.failure(failure));
+                    return recordFailure(channel, row, attempt.failure(failure), progress);
                 }
-            } finally {
-                attempt.close();
             }
         }
     }
 
-    /**
-     * Marks rows whose processes have been at work for more than a second; call it once a second. A process that takes all memory
-     * kills its node. The next node finds the mark and counts a failure; without it, the message would kill one node after the other.
-     */
-    void markLongSteps() {
-        inWork.replaceAll((row, calls) -> calls + 1);
-        List<Long> rows =
-                List.copyOf(Maps.filterValues(inWork, calls -> calls == 2).keySet());
-        if (!rows.isEmpty()) {
-            transactions.call(session -> session.inbox().markInWork(rows));
+    private Next tryOnce(RegisteredChannel channel, Lane lane, DeliveryAttempt attempt, Progress progress) {
+        try {
+            return attempt.inTransaction(
+                    transactions, session -> deliverNext(session, channel, lane, attempt, progress));
+        } finally {
+            progress.mark.endOf(attempt);
         }
     }
 
@@ -181,6 +197,7 @@ final class InboxDelivery {
         if (!session.lock(lane)) {
             return Next.in(LOCKED_ELSEWHERE);
         }
+        progress.mark.remove(session);
         LaneOrder order = new LaneOrder(session, lane, channel.config().policy());
         InboxRow row = order.candidate();
         if (row == null) {
@@ -190,20 +207,18 @@ final class InboxDelivery {
         } else if (row.untilDue().compareTo(Duration.ZERO) > 0) {
             return Next.in(row.untilDue());
         }
-        // After the first try, the mark may be this node's own.
-        if (row.reason() == Reason.IN_WORK && progress.tries == 1) {
+        if (row.reason() == Reason.IN_WORK) {
             progress.foundAbandoned = true;
             return progress.waitedForItsNode
                     ? write(session, row, attempt, attempt.decide(session, row, NODE_DIED))
                     : Next.IDLE;
-        } else if (!reserveMemory(session, row, attempt)) {
-            return Next.in(NO_MEMORY);
         }
+        attempt.reserveMemory(session, row);
+        attempt.begin(row);
         if (Rekeying.isDue(row)) {
             progress.rekeying = true;
-            Rekeying.Result result = inWork(
-                    row,
-                    () -> rekeying.apply(session, channel, row, attempt.load(session, row), !progress.keysRefused));
+            Rekeying.Result result =
+                    rekeying.apply(session, channel, row, attempt.load(session, row), !progress.keysRefused);
             progress.rekeying = false;
             if (result instanceof Rekeying.Rejected rejected) {
                 return write(session, row, attempt, rejected.change());
@@ -214,48 +229,27 @@ final class InboxDelivery {
                 return holdBack(session, row);
             }
         }
-        Outcome outcome = inWork(row, () -> attempt.correlate(session, row, order));
+        Outcome outcome = attempt.correlate(session, row, order);
         if (outcome.equals(Outcome.NOT_NEXT)) {
             return leaveOpen(session, row);
         }
         return write(session, row, attempt, attempt.decide(session, row, outcome));
     }
 
-    private boolean reserveMemory(InboxSession session, InboxRow row, DeliveryAttempt attempt) {
-        if (!attempt.reserve(Math.max(row.bodyBytes(), neededBytes.getOrDefault(row.id(), 0L)))) {
-            return false;
-        }
-        long bytes = attempt.bytesInMemory(session, row);
-        if (attempt.reserve(bytes)) {
-            neededBytes.remove(row.id());
-            return true;
-        }
-        neededBytes.put(row.id(), bytes);
-        return false;
-    }
-
-    private <T> T inWork(InboxRow row, Supplier<T> work) {
-        inWork.put(row.id(), 0);
-        try {
-            return work.get();
-        } finally {
-            inWork.remove(row.id());
-        }
-    }
-
     private static Next holdBack(InboxSession session, InboxRow row) {
         session.inbox().holdBack(row);
-        return Next.againIf(row.more());
+        return Next.againIf(row.more()).afterProgress();
     }
 
+    /** Removes a mark in the same transaction, before another node can take it for abandoned. */
     private static Next leaveOpen(InboxSession session, InboxRow row) {
-        session.inbox().unmark(row.id(), row.reason() == Reason.IN_WORK ? null : row.reason());
+        session.inbox().unmark(row.seen(), row.reason());
         return Next.AGAIN;
     }
 
     private static Next write(InboxSession session, InboxRow row, DeliveryAttempt attempt, RowChange change) {
         attempt.write(session, row, change);
-        return next(row, change);
+        return next(row, change).afterProgress();
     }
 
     private static Next next(InboxRow row, RowChange change) {
@@ -267,15 +261,16 @@ final class InboxDelivery {
         return Next.againIf(row.more() || mayHaveFreedOthers);
     }
 
-    /** Records a failure. Leaves the row to whoever has changed it, or goes on holding its lane, by now. */
-    private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure) {
+    /** Records a failure, even if the channel was paused meanwhile. Leaves the row to whoever has changed it or keeps its lane locked. */
+    private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure, Progress progress) {
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt failed = new DeliveryAttempt(attempts, channel);
+            DeliveryAttempt failed = new DeliveryAttempt(attempts, channel, progress.memory);
             Next next = transactions.call(session -> {
                 if (!session.lock(row.lane())) {
                     return Next.in(LOCKED_ELSEWHERE);
                 }
-                InboxRow current = session.inbox().oldestOpen(row.lane());
+                progress.mark.remove(session);
+                InboxRow current = session.inbox().openRow(row.lane().channel(), row.orderKey(), row.id());
                 if (current == null || !current.seen().equals(row.seen())) {
                     return Next.AGAIN;
                 }
@@ -300,6 +295,6 @@ final class InboxDelivery {
             return next;
         }
         boolean opened = transactions.call(session -> session.inbox().open(row.id()));
-        return opened ? Next.AGAIN : next;
+        return opened ? Next.AGAIN.afterProgress() : next;
     }
 }

@@ -7,10 +7,12 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ final class LaneQueue {
 
     /** Whether a channel may have one more worker. Asked under the queue's lock. */
     interface Admission {
-        boolean admits(ChannelId channel, int workersOfChannel, int workersInAll);
+        boolean admits(ChannelId channel, Multiset<ChannelId> busy);
     }
 
     /** Empty lanes in a row that show a channel's queue to be stale, as after a backlog was discarded by SQL. */
@@ -40,6 +42,9 @@ final class LaneQueue {
 
     /** Expiry and a stale backlog take one worker at a time, unless that one needs longer than this. */
     private static final Duration BULK_PATIENCE = Duration.ofMillis(100);
+
+    /** A channel with fewer ready lanes than this can take the next page of its backlog. */
+    static final int REFILL_BELOW = 20;
 
     private final int capacity;
     private final Admission admission;
@@ -60,11 +65,14 @@ final class LaneQueue {
     private final Map<Lane, Long> delays = new HashMap<>();
     private boolean closed;
 
-    /** {@link #awaitReadyBelow} waits for fewer ready lanes than this; zero while nobody waits. */
-    private int awaitedBelow;
+    /** The channels whose backlog {@link #awaitRefill} waits for; empty while nobody waits. */
+    private Set<ChannelId> awaited = Set.of();
+
+    /** The channels that have changed a row since {@link #awaitRefill} last returned. */
+    private final Set<ChannelId> progressed = new HashSet<>();
 
     LaneQueue(int capacity) {
-        this(capacity, (channel, ofChannel, inAll) -> true);
+        this(capacity, (channel, busy) -> true);
     }
 
     LaneQueue(int capacity, Admission admission) {
@@ -129,7 +137,7 @@ final class LaneQueue {
             if (channel != null) {
                 Lane lane = poll(channel);
                 statuses.put(lane, Status.RUNNING);
-                if (readyCount < awaitedBelow) {
+                if (needsRefill(channel)) {
                     notifyAll();
                 }
                 return lane;
@@ -153,7 +161,7 @@ final class LaneQueue {
             int workers = working.count(lanes.getKey());
             if ((next == null || workers < working.count(next))
                     && (mayTakeBulk || !isBulk(lanes.getKey(), lanes.getValue()))
-                    && admission.admits(lanes.getKey(), workers, working.size())) {
+                    && admission.admits(lanes.getKey(), working)) {
                 next = lanes.getKey();
             }
         }
@@ -167,12 +175,15 @@ final class LaneQueue {
                 || (next == Priority.BACKLOG && !lanes.hasFresh() && emptyInARow.count(channel) > STALE_AFTER);
     }
 
-    /** Notes whether a lane that was taken had an open message. */
-    synchronized void visited(ChannelId channel, boolean empty) {
-        if (!empty) {
+    /** Notes what a worker found in a lane. */
+    synchronized void visited(ChannelId channel, InboxDelivery.Visit visit) {
+        if (visit != InboxDelivery.Visit.EMPTY) {
             emptyInARow.setCount(channel, 0);
         } else if (emptyInARow.add(channel, 1) == STALE_AFTER && ready.containsKey(channel)) {
             ready.get(channel).demoteFresh(STALE_AFTER);
+        }
+        if (visit == InboxDelivery.Visit.PROGRESS && progressed.add(channel) && needsRefill(channel)) {
+            notifyAll();
         }
     }
 
@@ -226,31 +237,38 @@ final class LaneQueue {
         }
     }
 
-    /** Waits until fewer lanes than this are ready, or the time is over. */
-    synchronized void awaitReadyBelow(int count, Duration timeout) throws InterruptedException {
+    /**
+     * Waits until one of these channels runs short of ready lanes, or the time is over. Only a channel that has changed a row counts: a
+     * full page may consist of keys that cannot go on.
+     */
+    synchronized void awaitRefill(Set<ChannelId> backlogs, Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
-        awaitedBelow = count;
+        awaited = backlogs;
         try {
-            for (long left = timeout.toNanos(); readyCount >= count && left > 0; left = end - System.nanoTime()) {
+            for (long left = timeout.toNanos();
+                    left > 0 && backlogs.stream().noneMatch(this::needsRefill);
+                    left = end - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } finally {
-            awaitedBelow = 0;
+            awaited = Set.of();
+            progressed.clear();
         }
     }
 
-    /** Lanes that are to be taken next. */
-    synchronized int ready() {
-        return readyCount;
+    private synchronized boolean needsRefill(ChannelId channel) {
+        return awaited.contains(channel) && progressed.contains(channel) && ready(channel) < REFILL_BELOW;
+    }
+
+    /** Counts the lanes of a channel that wait for a worker. */
+    synchronized int ready(ChannelId channel) {
+        ReadyLanes lanes = ready.get(channel);
+        return lanes == null ? 0 : lanes.size();
     }
 
     /** Lanes that a thread works on. */
     synchronized int running() {
         return statuses.size() - readyCount;
-    }
-
-    synchronized boolean isClosed() {
-        return closed;
     }
 
     /** Forgets everything that nobody works on, and takes no more offers. The table keeps it all. */

@@ -10,6 +10,8 @@ import java.util.Set;
 /** The lanes of one channel that wait for a worker, by priority. Guarded by {@link LaneQueue}. */
 final class ReadyLanes {
     enum Priority {
+        /** Memory was granted to the lane, and is unused until a worker takes it. */
+        GRANTED,
         /** A message has just arrived, was woken, or is to be retried. */
         FRESH,
         /** Found in the table by a sweep. */
@@ -38,6 +40,9 @@ final class ReadyLanes {
 
     /** Whose turn it is. */
     Priority next() {
+        if (!of(Priority.GRANTED).isEmpty()) {
+            return Priority.GRANTED;
+        }
         if (!of(Priority.BACKLOG).isEmpty() && (of(Priority.FRESH).isEmpty() || freshInARow >= FRESH_IN_A_ROW)) {
             return Priority.BACKLOG;
         }
@@ -66,7 +71,8 @@ final class ReadyLanes {
     }
 
     int size() {
-        return of(Priority.FRESH).size()
+        return of(Priority.GRANTED).size()
+                + of(Priority.FRESH).size()
                 + of(Priority.BACKLOG).size()
                 + of(Priority.EXPIRY).size();
     }

@@ -11,14 +11,12 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,7 +34,7 @@ public final class Relay {
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
     private static final int QUEUE_CAPACITY = 50_000;
-    private static final int REFILL_BELOW = 20;
+
     private static final int MAX_REPAIRED = 100;
 
     /** Sweeps between two looks at the deployed channels: a minute by default. */
@@ -51,15 +49,15 @@ public final class Relay {
     /** Sweep intervals of failures until the relay counts as failing: 20 seconds by default. */
     private static final int FAILING_AFTER = 4;
 
-    private final Concurrency concurrency;
-    private final Semaphore connections;
+    private final NodeCapacity capacity;
+    private final MemoryWaits memoryWaits;
     private final RunningDeliveries deliveries;
     private final FailureStreak deliveryFailures;
     private final FailureStreak sweepFailures;
     private final Duration sweepInterval;
     private final ChannelRegistry channels;
     private final Runnable refreshChannels;
-    private final LaneQueue queue = new LaneQueue(QUEUE_CAPACITY, this::admits);
+    private final LaneQueue queue;
     private final DeliveryReporter reporter;
     private final InboxDelivery delivery;
     private final DirectDelivery direct;
@@ -68,7 +66,7 @@ public final class Relay {
     private final WakeUps wakeUps;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private volatile Predicate<ChannelId> paused = channel -> false;
-    private long changesAtLastSweep = -1;
+
     private long lastRefresh;
     private @Nullable RelayWorkers workers;
 
@@ -76,20 +74,21 @@ public final class Relay {
      * @param refreshChannels has the deployed channels read again; runs about once a minute
      */
     public Relay(
-            Concurrency concurrency,
+            NodeCapacity capacity,
             RunningDeliveries deliveries,
             Duration sweepInterval,
             InboxTransactions transactions,
             MessageStore store,
             ChannelRegistry channels,
             MessageReader reader,
-            MessageMemory memory,
             Correlator correlator,
             EventPublisher events,
             FailureClassifier failures,
             Runnable refreshChannels) {
-        this.concurrency = concurrency;
-        this.connections = new Semaphore(concurrency.connections(), true);
+        this.capacity = capacity;
+        this.queue = new LaneQueue(QUEUE_CAPACITY, capacity::admitsWorker);
+        this.memoryWaits =
+                new MemoryWaits(capacity.delivering(), lane -> queue.offer(lane, ReadyLanes.Priority.GRANTED));
         this.deliveries = deliveries;
         this.deliveryFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
         this.sweepFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
@@ -97,11 +96,11 @@ public final class Relay {
         this.channels = channels;
         this.refreshChannels = refreshChannels;
         this.reporter = new DeliveryReporter(events);
-        var attempts = new DeliveryAttempt.Shared(correlator, new FailureJudge(failures), memory, deliveries);
+        var attempts = new DeliveryAttempt.Shared(correlator, new FailureJudge(failures), deliveries);
         this.delivery = new InboxDelivery(
-                transactions, channels, attempts, reporter, new Rekeying(reader, store), queue::offer);
-        this.direct = new DirectDelivery(transactions, channels, store, attempts, reporter, connections);
-        this.sweep = new Sweep(transactions, queue);
+                transactions, channels, attempts, reporter, new Rekeying(reader, store), memoryWaits, queue::offer);
+        this.direct = new DirectDelivery(transactions, channels, store, attempts, reporter, capacity);
+        this.sweep = new Sweep(transactions, queue, memoryWaits);
         this.missed = new MissedWakeUps(transactions, channels, queue);
         this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
     }
@@ -112,17 +111,7 @@ public final class Relay {
     }
 
     private boolean relays() {
-        return concurrency.maxWorkers() > 0;
-    }
-
-    /** A channel stays within its own cap, and leaves the last worker to channels that have none. */
-    private boolean admits(ChannelId channel, int workersOfChannel, int workersInAll) {
-        int cap = channels.find(channel)
-                .map(found -> found.config().consumer().maxConcurrentDeliveries())
-                .orElse(0);
-        boolean lastIsReserved =
-                workersInAll + 1 >= concurrency.maxWorkers() && channels.all().size() > 1;
-        return workersOfChannel == 0 || (!lastIsReserved && (cap == 0 || workersOfChannel < cap));
+        return capacity.concurrency().maxWorkers() > 0;
     }
 
     /** Why deliveries or sweeps keep failing, whatever the message; never blocks. */
@@ -152,14 +141,9 @@ public final class Relay {
      * sweeps: new messages must not queue behind all of them.
      */
     public void offerRepaired(Lane lane) {
-        if (relays() && queue.ready() < MAX_REPAIRED) {
+        if (relays() && queue.ready(lane.channel()) < MAX_REPAIRED) {
             queue.offer(lane);
         }
-    }
-
-    /** Marks messages whose processes work long; call it once a second. */
-    public void markLongSteps() {
-        delivery.markLongSteps();
     }
 
     /** Starts the threads; does nothing when they run. */
@@ -167,7 +151,7 @@ public final class Relay {
         if (threads.isEmpty()) {
             start("pubsub-wake-up", wakeUps::run);
             start("pubsub-sweep", this::sweepUntilInterrupted);
-            RelayWorkers started = new RelayWorkers(concurrency, queue, delivery, connections, deliveryFailures);
+            RelayWorkers started = new RelayWorkers(capacity, queue, delivery, deliveryFailures);
             workers = started;
             start("pubsub-watchdog", () -> watchUntilInterrupted(started));
         }
@@ -195,6 +179,7 @@ public final class Relay {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        memoryWaits.releaseAll();
         reporter.summarize();
         threads.clear();
         queue.open();
@@ -221,6 +206,7 @@ public final class Relay {
             while (mayGoOn()) {
                 watched.resize(deliveries);
                 deliveries.watch();
+                memoryWaits.releaseUnclaimed();
                 TimeUnit.MILLISECONDS.sleep(RelayWorkers.RESIZE_INTERVAL.toMillis());
             }
         } catch (InterruptedException e) {
@@ -231,34 +217,30 @@ public final class Relay {
     private void sweepUntilInterrupted() {
         while (mayGoOn()) {
             try {
-                Duration pause;
-                try {
-                    Sweep.Pass pass = sweepOnce();
-                    sweepFailures.succeeded();
-                    queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
-                    pause = pauseAfter(pass); // only now has this page had its chance to make progress
-                } catch (RuntimeException | Error e) {
-                    pause = PAUSE_AFTER_FAILURE;
-                    sweepFailures.failed(e);
-                    log.warn("Can't sweep the inbox; trying again in {}: {}", pause, DatabaseFailures.summary(e));
-                    queue.awaitReadyBelow(REFILL_BELOW, sweepInterval);
-                }
-                TimeUnit.MILLISECONDS.sleep(pause.toMillis());
+                sweepAndWait();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    /** Sweeping on at once is worth it only while messages move: a full page may be of keys that can't go on. */
-    private Duration pauseAfter(Sweep.Pass pass) {
-        long changes = reporter.changes();
-        boolean progress = changes != changesAtLastSweep;
-        changesAtLastSweep = changes;
-        if (!progress || !pass.more()) {
-            return sweepInterval;
+    /** Sweeps once, and waits for the sweep interval or until a channel needs the next page of its backlog. */
+    private void sweepAndWait() throws InterruptedException {
+        Sweep.Pass pass;
+        try {
+            pass = sweepOnce();
+            sweepFailures.succeeded();
+        } catch (RuntimeException | Error e) {
+            sweepFailures.failed(e);
+            log.warn("Can't sweep the inbox; trying again in {}: {}", PAUSE_AFTER_FAILURE, DatabaseFailures.summary(e));
+            TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE.toMillis());
+            return;
         }
-        return pass.offered() >= REFILL_BELOW ? BUSY_PAUSE : SLOW_PAUSE;
+        queue.awaitRefill(pass.backlogs(), sweepInterval);
+        if (!pass.backlogs().isEmpty()) {
+            TimeUnit.MILLISECONDS.sleep(
+                    (pass.offered() >= LaneQueue.REFILL_BELOW ? BUSY_PAUSE : SLOW_PAUSE).toMillis());
+        }
     }
 
     /** Without relaying it only refreshes the channels. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +27,7 @@ final class RelayWorkers {
     private final Concurrency concurrency;
     private final LaneQueue queue;
     private final InboxDelivery delivery;
-    private final Semaphore connections;
+    private final NodeCapacity capacity;
     private final FailureStreak failures;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final ExecutorService executor;
@@ -37,16 +36,11 @@ final class RelayWorkers {
     private int wanted;
     private int calmIntervals;
 
-    RelayWorkers(
-            Concurrency concurrency,
-            LaneQueue queue,
-            InboxDelivery delivery,
-            Semaphore connections,
-            FailureStreak failures) {
-        this.concurrency = concurrency;
+    RelayWorkers(NodeCapacity capacity, LaneQueue queue, InboxDelivery delivery, FailureStreak failures) {
+        this.concurrency = capacity.concurrency();
         this.queue = queue;
         this.delivery = delivery;
-        this.connections = connections;
+        this.capacity = capacity;
         this.failures = failures;
         this.wanted = concurrency.minWorkers();
         AtomicInteger number = new AtomicInteger();
@@ -60,7 +54,7 @@ final class RelayWorkers {
 
     /** Doubles the workers while work is due and half of them are blocked, and removes them one by one afterwards. Replaces dead ones. */
     synchronized void resize(RunningDeliveries deliveries) {
-        if (2 * deliveries.blocked(threads) >= wanted) {
+        if (2 * (deliveries.blocked(threads) + capacity.waitingForConnection(threads)) >= wanted) {
             calmIntervals = 0;
             if (queue.needsWorker()) {
                 wanted = Math.min(2 * wanted, concurrency.maxWorkers());
@@ -118,12 +112,11 @@ final class RelayWorkers {
         }
     }
 
-    private boolean deliver(Lane lane, Duration backoff) {
+    private boolean deliver(Lane lane, Duration backoff) throws InterruptedException {
         InboxDelivery.Next next = InboxDelivery.Next.in(backoff);
-        connections.acquireUninterruptibly();
         try {
-            next = delivery.deliver(lane);
-            queue.visited(lane.channel(), next.wasEmpty());
+            next = deliverWithConnection(lane);
+            queue.visited(lane.channel(), next.visit());
             failures.succeeded();
             return true;
         } catch (RuntimeException | Error e) {
@@ -137,11 +130,20 @@ final class RelayWorkers {
             log.debug("Failure of the relay", e);
             return false;
         } finally {
-            connections.release();
+
             queue.release(lane, next.after());
             if (!executor.isShutdown()) {
                 var unused = Thread.interrupted(); // a process's own step may have set it
             }
+        }
+    }
+
+    private InboxDelivery.Next deliverWithConnection(Lane lane) throws InterruptedException {
+        capacity.acquireConnection(lane.channel());
+        try {
+            return delivery.deliver(lane);
+        } finally {
+            capacity.releaseConnection(lane.channel());
         }
     }
 }

@@ -4,9 +4,13 @@ import com.google.common.primitives.Longs;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.Receivers;
 import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxRow;
+import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches the deliveries that run on this node: counts blocked ones, reports stuck ones, and times them out. Thread safe. */
+/** The registry of the deliveries that run on this node. It counts blocked ones, marks long ones, reports stuck ones, and times them out. Thread safe. */
 @Internal
 public final class RunningDeliveries {
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
@@ -34,6 +38,8 @@ public final class RunningDeliveries {
 
     private static final Duration BLOCKED_EARLIEST = Duration.ofMillis(30);
     private static final Duration BLOCKED_LATEST = Duration.ofSeconds(1);
+
+    private static final Duration MARK_AFTER = Duration.ofSeconds(1);
 
     private final Set<Running> all = ConcurrentHashMap.newKeySet();
     private final Duration stuckAfter;
@@ -71,7 +77,31 @@ public final class RunningDeliveries {
         }
     }
 
-    /** Longest first. */
+    /**
+     * Marks the rows of long deliveries as {@code IN_WORK}; call it once a second. A process that takes all memory kills its node. The
+     * next node finds the mark and counts a failure; without it, the message would kill one node after the other.
+     */
+    public void markLongOnes(InboxTransactions transactions) {
+        List<Running> due = all.stream().filter(Running::needsMark).toList();
+        if (!due.isEmpty()) {
+            transactions.call(session -> mark(session.inbox(), due));
+        }
+    }
+
+    private static int mark(InboxMapper inbox, List<Running> due) {
+        List<Long> locked = inbox.lock(
+                MessageState.OPEN, due.stream().map(running -> running.row.id()).toList());
+        List<Long> marked = new ArrayList<>();
+        for (Running running : due) {
+            // A row that cannot be locked is being written, or is the uncommitted row of a direct delivery.
+            if (running.beginMark(locked.contains(running.row.id()))) {
+                marked.add(running.row.id());
+            }
+        }
+        return marked.isEmpty() ? 0 : inbox.mark(marked);
+    }
+
+    /** Returns the stuck deliveries, longest first. */
     public List<StuckDelivery> stuck() {
         return all.stream()
                 .filter(running -> running.stuck)
@@ -100,6 +130,9 @@ public final class RunningDeliveries {
         private volatile @Nullable String activity;
         private boolean inProcess;
         private boolean timedOut;
+        private boolean markTried;
+        private boolean marked;
+        private boolean ended;
 
         private Running(InboxRow row, Duration claim) {
             this.row = row;
@@ -134,8 +167,22 @@ public final class RunningDeliveries {
             }
         }
 
-        void end() {
+        private synchronized boolean needsMark() {
+            return !markTried && exceeds(MARK_AFTER);
+        }
+
+        /** Returns whether to write the mark: not after the end, when nobody would remove it. */
+        private synchronized boolean beginMark(boolean rowLocked) {
+            markTried = true;
+            marked = rowLocked && !ended;
+            return marked;
+        }
+
+        /** Leaves the registry, and returns whether the row was marked. */
+        synchronized boolean end() {
+            ended = true;
             all.remove(this);
+            return marked;
         }
 
         private Duration elapsed() {

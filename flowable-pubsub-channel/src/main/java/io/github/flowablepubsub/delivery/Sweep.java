@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;
@@ -14,10 +16,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +43,7 @@ final class Sweep {
 
     private final InboxTransactions transactions;
     private final LaneQueue lanes;
+    private final MemoryWaits memoryWaits;
 
     /**
      * Where the search for a channel's due rows starts. Dead index entries before it are slow to read on PostgreSQL. Only the whole
@@ -50,7 +55,8 @@ final class Sweep {
     /** The order key that {@link #nextLanes} visited last. */
     private final Map<ChannelId, String> lastVisited = new HashMap<>();
 
-    Sweep(InboxTransactions transactions, LaneQueue lanes) {
+    Sweep(InboxTransactions transactions, LaneQueue lanes, MemoryWaits memoryWaits) {
+        this.memoryWaits = memoryWaits;
         this.transactions = transactions;
         this.lanes = lanes;
     }
@@ -58,10 +64,10 @@ final class Sweep {
     /**
      * What a pass came to.
      *
-     * @param more there may be more than a page somewhere
+     * @param backlogs the channels that had a full page
      * @param offered lanes that were not in the queue yet
      */
-    record Pass(boolean more, int offered) {}
+    record Pass(Set<ChannelId> backlogs, int offered) {}
 
     /**
      * Makes one pass over these channels.
@@ -71,7 +77,9 @@ final class Sweep {
     Pass due(Collection<ChannelId> channels, boolean whole) {
         OffsetDateTime begin =
                 whole ? transactions.call(session -> session.inbox().now()) : lastWholePass;
-        boolean more = false;
+        Set<ChannelId> backlogs = new HashSet<>();
+        // A lane that waits for memory is offered when it gets it. The whole pass finds out whether it still needs it.
+        Predicate<Lane> skipped = lane -> !whole && memoryWaits.contains(lane);
         int offered = 0;
         List<DueFrom> all = channels.stream()
                 .map(id -> new DueFrom(id, whole ? BEGINNING : searchFrom.getOrDefault(id, BEGINNING)))
@@ -82,7 +90,8 @@ final class Sweep {
                             .collect(Collectors.groupingBy(DueRow::state));
             List<DueRow> waiting = rows.getOrDefault(MessageState.WAITING, List.of());
             offered += openExpired(waiting);
-            more |= waiting.size() >= PAGE;
+            Multiset<ChannelId> expired = HashMultiset.create(
+                    Lists.transform(waiting, row -> row.lane().channel()));
             Map<ChannelId, List<DueRow>> open = rows.getOrDefault(MessageState.OPEN, List.of()).stream()
                     .collect(Collectors.groupingBy(row -> row.lane().channel()));
             Set<String> toWalk = whole ? withOpenRows(some) : Set.of();
@@ -91,16 +100,18 @@ final class Sweep {
                 if (whole && lastWholePass != null) {
                     searchFrom.put(channel.channel(), oldest(page, lastWholePass));
                 }
-                offered += offer(page, Priority.BACKLOG);
+                offered += offer(page, Priority.BACKLOG, skipped);
                 boolean full = page.size() == PAGE;
                 if (full || toWalk.contains(channel.channel().key())) {
-                    offered += nextLanes(channel.channel());
+                    offered += nextLanes(channel.channel(), skipped);
                 }
-                more |= full;
+                if (full || expired.count(channel.channel()) == PAGE) {
+                    backlogs.add(channel.channel());
+                }
             }
         }
         lastWholePass = begin;
-        return new Pass(more, offered);
+        return new Pass(backlogs, offered);
     }
 
     /** Keys of those channels that have open rows, due or not. One statement, so that idle channels cost none of their own. */
@@ -124,13 +135,16 @@ final class Sweep {
             List<Long> ids = rows.stream().map(DueRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
         }
-        return offer(rows, Priority.EXPIRY); // after the commit: before it a look would find nothing
+        return offer(rows, Priority.EXPIRY, lane -> false); // after the commit: before it a look would find nothing
     }
 
     /** Offers their lanes in any order, so that several nodes mostly take different ones. */
-    private int offer(List<DueRow> rows, Priority priority) {
-        List<Lane> due =
-                new ArrayList<>(rows.stream().map(DueRow::lane).distinct().toList());
+    private int offer(List<DueRow> rows, Priority priority, Predicate<Lane> skipped) {
+        List<Lane> due = new ArrayList<>(rows.stream()
+                .map(DueRow::lane)
+                .distinct()
+                .filter(skipped.negate())
+                .toList());
         Collections.shuffle(due);
         return (int) due.stream().filter(lane -> lanes.offer(lane, priority)).count();
     }
@@ -139,7 +153,7 @@ final class Sweep {
      * Visits the next lanes in the order of their keys, whatever is due in them. Messages behind a failing one may fill the whole
      * page of due rows; they must not hide the others.
      */
-    private int nextLanes(ChannelId channel) {
+    private int nextLanes(ChannelId channel, Predicate<Lane> skipped) {
         Set<Lane> walked = transactions.call(session -> {
             Set<Lane> next = new LinkedHashSet<>();
             String key = lastVisited.getOrDefault(channel, "");
@@ -153,7 +167,7 @@ final class Sweep {
             return next;
         });
         return (int) walked.stream()
-                .filter(lane -> lanes.offer(lane, Priority.BACKLOG))
+                .filter(lane -> !skipped.test(lane) && lanes.offer(lane, Priority.BACKLOG))
                 .count();
     }
 }

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.delivery.Concurrency;
 import io.github.flowablepubsub.delivery.FailureJudge;
+import io.github.flowablepubsub.delivery.NodeCapacity;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.delivery.StuckDelivery;
@@ -28,7 +29,6 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MatchKeys;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.PausedChannels;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
@@ -86,6 +86,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final EventPublisher events;
     private final ScheduledExecutorService scheduler;
     private final ConsumerManager consumers;
+    private final NodeCapacity capacity;
     private final Relay relay;
     private final RunningDeliveries deliveries;
     private final SubscriberFactory subscribers;
@@ -135,25 +136,22 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         long memory = settings.maxMessageMemory > 0
                 ? settings.maxMessageMemory
                 : Runtime.getRuntime().maxMemory() / 8;
-        // Apart, so that a slow process step never keeps messages from being stored.
-        MessageMemory storing = new MessageMemory(memory / 4);
-        MessageMemory delivering = new MessageMemory(memory / 4);
+        this.capacity = new NodeCapacity(concurrency(settings, engine.getDataSource()), memory, channels);
         Correlator correlator = new Correlator(engine, registry, reader, definitions, settings.tracing);
         this.deliveries = new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout);
         this.relay = new Relay(
-                concurrency(settings, engine.getDataSource()),
+                capacity,
                 deliveries,
                 settings.sweepInterval,
                 transactions,
                 store,
                 channels,
                 reader,
-                delivering,
                 correlator,
                 events,
                 settings.failureClassifier,
                 this::channelsChanged);
-        this.subscribers = new SubscriberFactory(memory / 2, settings.stopTimeout);
+        this.subscribers = new SubscriberFactory(settings.stopTimeout);
         this.paused = new PausedChannels(transactions);
         relay.skip(channel -> paused.find(channel).isPresent());
         this.monitor = new InstanceMonitor(transactions, channels, events);
@@ -172,9 +170,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 events,
                 subscribers,
                 pauses,
-                memory / 2,
-                storing,
-                delivering));
+                capacity));
         channels.addListener(consumers);
         FailureJudge judge = new FailureJudge(settings.failureClassifier);
         this.inbox = new PubSubInboxService(
@@ -224,7 +220,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                     "check for overdue instances and unsent events",
                     poll.multipliedBy(PAUSE_READS_PER_CHECK),
                     monitor::check);
-            repeat("mark messages whose processes work long", Duration.ofSeconds(1), relay::markLongSteps);
+            repeat(
+                    "mark messages whose processes work long",
+                    Duration.ofSeconds(1),
+                    () -> deliveries.markLongOnes(transactions));
             repeat(
                     "compare parked messages with their dead-letter jobs",
                     settings.sweepInterval,
@@ -341,6 +340,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** An operator has changed a message of this lane. */
     void offer(Lane lane) {
         relay.offerRepaired(lane);
+    }
+
+    NodeCapacity capacity() {
+        return capacity;
     }
 
     Consumer<Change> wakeUps() {

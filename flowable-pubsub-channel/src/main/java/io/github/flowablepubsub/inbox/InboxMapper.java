@@ -111,6 +111,10 @@ public interface InboxMapper {
     @Nullable
     InboxRow oldestOpen(Lane lane);
 
+    /** Reads one row of a lane if it is open, even while the channel is paused. Only under the lane's lock. */
+    @Nullable
+    InboxRow openRow(ChannelId channel, String orderKey, long id);
+
     /** A row's place in its lane. Rows are ordered by publish time, then receipt. */
     record Position(Long id, OffsetDateTime publishedAt, @Nullable String eventKey, Boolean heldBack, Long bodyBytes) {
         public boolean isBefore(OffsetDateTime otherTime, long otherId) {
@@ -126,8 +130,8 @@ public interface InboxMapper {
     @Nullable
     Position oldest(Lane lane, MessageState state);
 
-    /** Takes back {@link #markInWork} for a row that was not delivered after all. */
-    int unmark(long id, @Nullable Reason reason);
+    /** Takes back {@link #mark} and restores this reason, if the row is otherwise as it was seen. */
+    int unmark(Seen seen, @Nullable Reason reason);
 
     /**
      * Changes a row if it still is as it was seen; returns 1 or 0. The only statement that ends a message's way, parks it, or has it
@@ -177,12 +181,7 @@ public interface InboxMapper {
     /** Locks those of these rows that are in this state and that nobody else holds, in the order of their ids. */
     List<Long> lock(MessageState state, Collection<Long> ids);
 
-    /** Marks open rows as {@code IN_WORK}, except those that are being written. The end of a delivery removes the mark. */
-    default int markInWork(Collection<Long> ids) {
-        List<Long> locked = lock(MessageState.OPEN, ids);
-        return locked.isEmpty() ? 0 : mark(locked);
-    }
-
+    /** Marks locked rows as {@code IN_WORK}. The end of their delivery removes the mark. */
     int mark(Collection<Long> ids);
 
     /**

@@ -355,10 +355,9 @@ public final class MessageStore {
     }
 
     /** Counts the open and waiting rows of a channel, each up to the limit. */
-    public long backlog(ChannelId channel, int limit) {
+    public Map<MessageState, Long> backlog(ChannelId channel, int limit) {
         return transactions.call(session -> session.operators().countUnfinished(List.of(channel), limit)).stream()
-                .mapToLong(OperatorMapper.Count::rows)
-                .sum();
+                .collect(Collectors.toMap(OperatorMapper.Count::state, OperatorMapper.Count::rows));
     }
 
     /** Looks whether the database takes rows; throws when not. One that only reads can't store messages. */

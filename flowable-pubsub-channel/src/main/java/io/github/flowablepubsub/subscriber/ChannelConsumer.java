@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.api.core.ApiService;
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
-import com.google.cloud.pubsub.v1.Subscriber;
 import com.google.common.base.Throwables;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
@@ -16,7 +14,10 @@ import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,7 +47,7 @@ final class ChannelConsumer {
     private final String subscription;
     private final MessageIntake intake;
     private final ConsumerManager.Shared shared;
-    private final NodeFlowControl.Share flow;
+    private final StreamFlowControl flow;
 
     private final AtomicInteger inHand = new AtomicInteger();
     private @Nullable Future<?> looks;
@@ -60,32 +61,23 @@ final class ChannelConsumer {
     /** Written under the lock, read without: a status never waits. */
     private volatile Condition condition = new Condition(State.CONNECTING, Instant.now(), null);
 
-    private volatile @Nullable Subscriber subscriber;
+    /** The session that pulls; null while there is none. */
+    private volatile @Nullable PullSession session;
 
-    /**
-     * Of the current subscriber. Messages of an older one are nacked: earlier ones were nacked, too, and later ones must not be stored
-     * before them.
-     */
-    private volatile PullStreams streams;
+    /** Sessions that a pause has ended, and that still hold messages. */
+    private final List<PullSession> draining = new CopyOnWriteArrayList<>();
 
-    private volatile Runnable retireConnection = () -> {};
+    ;
 
     private volatile Instant nextStart = Instant.MIN;
     private @Nullable Instant lastTold;
 
     private final SubscriptionCheck check;
     private final StallDetector stalls;
-    /** Of the current subscriber. */
-    private volatile @Nullable PubSubConnection connection;
 
     ChannelConsumer(
-            RegisteredChannel channel,
-            String subscription,
-            MessageIntake intake,
-            ConsumerManager.Shared shared,
-            NodeFlowControl.Share flow) {
-        this.streams = new PullStreams(subscription);
-        this.flow = flow;
+            RegisteredChannel channel, String subscription, MessageIntake intake, ConsumerManager.Shared shared) {
+        this.flow = new StreamFlowControl(channel.config().consumer(), shared.capacity());
 
         this.channel = channel;
         this.subscription = subscription;
@@ -112,7 +104,9 @@ final class ChannelConsumer {
             if (check.isDue()) {
                 check(shared.channels().find(channel.id()).orElse(channel));
             }
-            Subscriber current = subscriber;
+            draining.removeIf(PullSession::stopIfDrained);
+            PullSession current = session;
+            Throwable failure = current == null ? null : current.failure();
             if (inHand.get() == 0) {
                 flow.reset();
             }
@@ -125,12 +119,12 @@ final class ChannelConsumer {
                     shared.pauses().refresh(channel);
                     connect();
                 }
-            } else if (current.state() == ApiService.State.FAILED) {
-                throw current.failureCause();
-            } else if (!connection().equals(connection)) {
+            } else if (failure != null) {
+                throw failure;
+            } else if (!connection().equals(current.connection)) {
                 restart("its credentials have changed");
             } else {
-                follow(streams);
+                follow(current);
             }
         } catch (Throwable e) {
             restart(Throwables.getRootCause(e).toString());
@@ -147,22 +141,22 @@ final class ChannelConsumer {
             log.info("Channel {} resumes consuming {}", channel.id(), subscription);
             condition = new Condition(State.CONNECTING, Instant.now(), null);
         }
-        PullStreams mine = new PullStreams(subscription);
-        streams = mine;
-        intake.resume(() -> restart("the database takes no messages"));
-        PubSubConnection chosen = connection();
-        connection = chosen;
-        SubscriberFactory.Built built = shared.subscribers()
+        intake.resume(this::restartAndNackAll);
+        PullSession started = new PullSession(subscription, connection(), this::subscriberFor);
+        session = started;
+        started.start();
+    }
+
+    private SubscriberFactory.Built subscriberFor(PullSession pulling) throws IOException {
+        return shared.subscribers()
                 .build(
-                        chosen,
+                        pulling.connection,
                         subscription,
                         channel.config().consumer(),
-                        List.of(mine, flow),
+                        flow.clientLimits(),
+                        List.of(pulling.streams, flow),
                         deliveryThreads(),
-                        (message, reply) -> receive(mine, message, reply));
-        subscriber = built.subscriber();
-        retireConnection = built.retireConnection();
-        var unused = built.subscriber().startAsync();
+                        (message, reply) -> receive(pulling, message, reply));
     }
 
     private PubSubConnection connection() {
@@ -181,17 +175,21 @@ final class ChannelConsumer {
         var consumer = channel.config().consumer();
         int threads = shared.deliveryThreads() * consumer.parallelPullCount();
         int cap = consumer.maxConcurrentDeliveries();
-        return cap == 0
-                ? threads
-                : Math.min(threads, Math.max(1, cap / channel.subscriptions().size()));
+        return cap == 0 ? threads : Math.min(threads, cap);
     }
 
-    private void receive(PullStreams from, PubsubMessage message, AckReplyConsumer reply) {
+    private void receive(PullSession from, PubsubMessage message, AckReplyConsumer reply) {
         progress = inHand.getAndIncrement() == 0 ? Instant.now() : progress;
+        from.outstanding.incrementAndGet();
         int size = message.getSerializedSize();
         Received received = new Received(
-                message, reply, () -> answered(size), new AtomicBoolean(), new KeyReader(shared.reader(), null));
-        if (from == streams) {
+                message,
+                reply,
+                () -> answered(from, size),
+                new AtomicBoolean(),
+                new KeyReader(shared.reader(), null),
+                from);
+        if (!from.isAbandoned()) {
             stalls.received(message.getPublishTime());
             intake.add(received);
         } else {
@@ -199,11 +197,15 @@ final class ChannelConsumer {
         }
     }
 
-    /** Stops pulling. Outstanding messages are still stored. */
+    /** Stops pulling. Outstanding messages are still stored, or held until the resume with {@code afterCorrelation}. */
     private synchronized void pause(String why) {
         if (condition.state() != State.PAUSED && condition.state() != State.STOPPED) {
-            stopAsync(subscriber);
-            subscriber = null;
+            PullSession current = session;
+            if (current != null) {
+                current.drain();
+                draining.add(current);
+            }
+            session = null;
             condition = new Condition(State.PAUSED, Instant.now(), null);
             log.warn(
                     "Channel {} pauses consuming {}: {}. Mind the subscription's retention",
@@ -213,7 +215,8 @@ final class ChannelConsumer {
         }
     }
 
-    private void answered(int size) {
+    private void answered(PullSession from, int size) {
+        from.outstanding.decrementAndGet();
         flow.answered(size);
         progress = Instant.now();
         inHand.decrementAndGet();
@@ -227,10 +230,11 @@ final class ChannelConsumer {
                 && progress.plus(longest).isBefore(Instant.now());
     }
 
-    private void follow(PullStreams current) {
+    private void follow(PullSession pulling) {
+        PullStreams current = pulling.streams;
         String dead = current.probe();
         if (dead != null) {
-            retireConnection.run();
+            pulling.retireConnection();
             restart(dead);
         } else if (hangs()) {
             String error =
@@ -240,6 +244,9 @@ final class ChannelConsumer {
             become(State.CONNECTING, progress, error);
         } else if (current.areServed()) {
             become(State.RUNNING, Instant.now(), check.fatalFinding());
+            if (flow.isOutdated() && canRenew(current)) {
+                current.finish();
+            }
             // A subscriber with messages in hand may be at the limit of its flow control, and silent for that.
             if (!shared.maxSilence().isZero() && inHand.get() == 0 && canRenew(current)) {
                 current.renewSilent(shared.maxSilence(), stalls::renewing);
@@ -258,11 +265,18 @@ final class ChannelConsumer {
 
     /** Gives back what the subscriber has in hand, and has another one started when the database answers. */
     private synchronized void restart(String why) {
-        streams = new PullStreams(subscription);
         nextStart = Instant.now().plus(RESTART);
-        stopAsync(subscriber);
-        subscriber = null;
+        PullSession current = session;
+        if (current != null) {
+            current.abandon();
+        }
+        session = null;
         become(State.RESTARTING, Instant.now(), why);
+    }
+
+    private synchronized void restartAndNackAll() {
+        draining.forEach(PullSession::abandon);
+        restart("the database takes no messages");
     }
 
     private synchronized void become(State state, Instant since, @Nullable String error) {
@@ -291,32 +305,27 @@ final class ChannelConsumer {
         }
     }
 
-    private static void stopAsync(@Nullable Subscriber current) {
-        if (current != null) {
-            var unused = current.stopAsync();
-        }
-    }
-
     /** Stops pulling, stores and acks what came in, nacks the rest; bounded by twice the stop timeout. */
     void stop() {
-        Subscriber current;
+        List<PullSession> sessions = new ArrayList<>();
         synchronized (this) {
             condition = new Condition(State.STOPPED, Instant.now(), null);
             if (looks != null) {
                 looks.cancel(false);
             }
-            current = subscriber;
-            stopAsync(current);
+            sessions.addAll(draining);
+            Optional.ofNullable(session).ifPresent(sessions::add);
+            sessions.forEach(PullSession::stop);
         }
         intake.stop(shared.stopTimeout().toMillis());
-        if (current != null) {
+        long end = System.nanoTime() + shared.stopTimeout().toNanos();
+        for (PullSession stopping : sessions) {
             try {
-                current.awaitTerminated(shared.stopTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                stopping.awaitStopped(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             } catch (TimeoutException | IllegalStateException e) {
                 log.warn("The subscriber of channel {} did not end cleanly: {}", channel.id(), e.toString());
             }
         }
-        flow.reset();
     }
 
     ConsumerStatus status() {

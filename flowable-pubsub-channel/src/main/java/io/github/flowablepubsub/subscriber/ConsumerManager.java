@@ -9,10 +9,10 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.delivery.DirectDelivery;
+import io.github.flowablepubsub.delivery.NodeCapacity;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -44,7 +44,6 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
      * @param patience how long messages are kept in hand while the database is away, before they are given back
      * @param maxSilence after which a stream that delivers nothing is replaced; zero for never
      * @param deliveryThreads of each subscription with {@code policy.ack: afterCorrelation}
-     * @param maxOutstandingBytes of all subscriptions together
      */
     public record Shared(
             ChannelRegistry channels,
@@ -60,13 +59,10 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
             EventPublisher events,
             SubscriberFactory subscribers,
             ConsumerPauses pauses,
-            long maxOutstandingBytes,
-            MessageMemory storing,
-            MessageMemory delivering) {}
+            NodeCapacity capacity) {}
 
     private final Shared shared;
     private final Map<ChannelId, Consumers> consumers = new ConcurrentHashMap<>();
-    private final NodeFlowControl flow;
 
     /** Deployed channels that cannot be used and have no consumer. Metrics report them as down. */
     private final Set<ChannelId> reportedDown = new HashSet<>();
@@ -78,7 +74,6 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
 
     public ConsumerManager(Shared shared) {
         this.shared = shared;
-        this.flow = new NodeFlowControl(shared.maxOutstandingBytes());
     }
 
     /** Starts the consumers of all channels; later ones start as they are deployed. */
@@ -162,7 +157,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         MessageIntake intake = channel.config().policy().ack() == Ack.AFTER_STORE || direct == null
                 ? new StoreThenAck(channel.id(), shared)
                 : new DeliverThenAck(channel.id(), shared, direct);
-        return new ChannelConsumer(channel, subscription, intake, shared, flow.new Share());
+        return new ChannelConsumer(channel, subscription, intake, shared);
     }
 
     private static boolean sameConsumers(RegisteredChannel a, RegisteredChannel b) {

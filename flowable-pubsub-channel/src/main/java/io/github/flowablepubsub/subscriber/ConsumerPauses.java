@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
@@ -7,18 +8,26 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.PausedChannels;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Which channels this node does not pull for now, and why. Their messages stay in Pub/Sub. Thread safe. */
 @Internal
 public final class ConsumerPauses {
     /** Between two calls of {@link #refresh()}. */
     public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration UNTIL_NEXT_CHECK = Duration.ofMillis(200);
+    private static final Logger log = LoggerFactory.getLogger(ConsumerPauses.class);
 
     private final ChannelRegistry channels;
     private final MessageStore store;
@@ -39,7 +48,7 @@ public final class ConsumerPauses {
             return "it was paused by " + Keys.printable(pause.actor());
         }
         return atBacklog.contains(channel)
-                ? "it has more unfinished messages than consumer.pauseAtBacklog, and resumes below half of that"
+                ? "it has more unfinished messages than consumer.pauseAtBacklog, and resumes below half of that or when only waiting ones are left"
                 : null;
     }
 
@@ -51,12 +60,29 @@ public final class ConsumerPauses {
     void refresh(RegisteredChannel channel) {
         paused.ensureLoaded();
         long limit = channel.config().consumer().pauseAtBacklog();
-        long backlog = limit == 0 ? 0 : store.backlog(channel.id(), (int) Math.min(limit, Integer.MAX_VALUE - 1) + 1);
+        Map<MessageState, Long> rows =
+                limit == 0 ? Map.of() : store.backlog(channel.id(), (int) Math.min(limit, Integer.MAX_VALUE - 1) + 1);
+        long open = rows.getOrDefault(MessageState.OPEN, 0L);
+        long backlog = open + rows.getOrDefault(MessageState.WAITING, 0L);
         if (backlog > limit) {
             atBacklog.add(channel.id());
-        } else if (limit == 0 || 2 * backlog < limit) {
+        } else if (open == 0 || 2 * backlog < limit) { // waiting rows do not drain by themselves
             atBacklog.remove(channel.id());
         }
+    }
+
+    /** Blocks until a channel that a delivery has found paused is resumed, or the wait is cancelled. */
+    void awaitResume(ChannelId channel, BooleanSupplier cancelled) {
+        try {
+            if (paused.find(channel).isEmpty()) {
+                paused.refresh(); // another node has paused it
+            }
+        } catch (RuntimeException e) {
+            log.debug("Can't read the paused channels", e);
+        }
+        do {
+            Uninterruptibles.sleepUninterruptibly(UNTIL_NEXT_CHECK);
+        } while (paused.find(channel).isPresent() && !cancelled.getAsBoolean());
     }
 
     /** Such a channel stores nothing that it can't deliver, and nacks would use up Pub/Sub's delivery attempts. */

@@ -116,6 +116,14 @@ abstract class MessageIntake {
         shared.events().measure(m -> m.received(channel, newMessages + duplicateMessages, duplicateMessages));
     }
 
+    /** Nacks those that are not answered yet, and keeps later messages of their ordering keys from overtaking them. */
+    final void nackInOrder(List<Received> messages) {
+        messages.stream()
+                .filter(received -> !received.answered().get())
+                .forEach(received -> received.session().nackedKeys.add(received.message()));
+        nackUnanswered(messages);
+    }
+
     /** Gives those back that are neither acked nor nacked yet. */
     final void nackUnanswered(List<Received> messages) {
         int count = (int) messages.stream().filter(Received::nack).count();

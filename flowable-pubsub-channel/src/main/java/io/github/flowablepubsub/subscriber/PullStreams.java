@@ -126,11 +126,25 @@ final class PullStreams implements ClientInterceptor {
         });
     }
 
+    /**
+     * Asks Pub/Sub to end the open streams. Unlike a cancellation, that loses no message that is already on its way. The client library
+     * opens new streams at once, unless they are refused.
+     */
+    void finish() {
+        open.forEach(Stream::finish);
+    }
+
+    void cancel(String why) {
+        open.forEach(stream -> stream.cancel(why, null));
+    }
+
     private final class Stream<Q, A> extends SimpleForwardingClientCall<Q, A> {
 
         private volatile Instant lastMessage = Instant.now();
         private volatile @Nullable Instant connected;
         private volatile boolean answered;
+        private boolean requested;
+        private boolean closing;
         private final Instant opened = Instant.now();
 
         private final Channel channel;
@@ -140,6 +154,27 @@ final class PullStreams implements ClientInterceptor {
             super(call);
             this.channel = channel;
             this.options = options;
+        }
+
+        synchronized void finish() {
+            if (requested && !closing) {
+                closing = true;
+                super.halfClose();
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(Q request) {
+            if (!closing) { // the client library does not know of the end yet, and may still ping
+                requested = true;
+                super.sendMessage(request);
+            }
+        }
+
+        @Override
+        public synchronized void cancel(@Nullable String message, @Nullable Throwable cause) {
+            closing = true;
+            super.cancel(message, cause);
         }
 
         void probeIfSilent() {
@@ -156,8 +191,10 @@ final class PullStreams implements ClientInterceptor {
 
         @Override
         public void start(Listener<A> listener, Metadata headers) {
-            open.add(this);
-            super.start(new Follower(listener), headers);
+            synchronized (this) {
+                open.add(this);
+                super.start(new Follower(listener), headers);
+            }
         }
 
         private final class Follower extends SimpleForwardingClientCallListener<A> {

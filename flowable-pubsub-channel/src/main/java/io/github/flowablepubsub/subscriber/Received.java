@@ -10,9 +10,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * @param onAnswer runs when it is acked or nacked
  * @param keys keeps the filter's verdict while storing is retried
+ * @param session the subscriber that brought it
  */
 record Received(
-        PubsubMessage message, AckReplyConsumer reply, Runnable onAnswer, AtomicBoolean answered, KeyReader keys) {
+        PubsubMessage message,
+        AckReplyConsumer reply,
+        Runnable onAnswer,
+        AtomicBoolean answered,
+        KeyReader keys,
+        PullSession session) {
 
     void ack() {
         if (answered.compareAndSet(false, true)) {
@@ -33,5 +39,10 @@ record Received(
 
     int size() {
         return message.getSerializedSize();
+    }
+
+    /** Returns whether an earlier message of its ordering key was nacked. Ask once, in the order of receipt. */
+    boolean followsNacked() {
+        return session.nackedKeys.isSuccessor(message);
     }
 }

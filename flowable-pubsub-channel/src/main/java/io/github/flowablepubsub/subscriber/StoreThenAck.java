@@ -146,7 +146,7 @@ final class StoreThenAck extends MessageIntake {
             }
             try {
                 if (!givingBack) {
-                    storeWithPatience(batch);
+                    storeWithPatience(withoutSuccessorsOfNacked(batch));
                 }
             } catch (RuntimeException | Error e) {
                 log.error(
@@ -155,9 +155,21 @@ final class StoreThenAck extends MessageIntake {
                         batch.size(),
                         e);
             } finally {
-                nackUnanswered(batch);
+                nackInOrder(batch);
             }
         }
+    }
+
+    private List<Received> withoutSuccessorsOfNacked(List<Received> batch) {
+        List<Received> storable = new ArrayList<>();
+        for (Received received : batch) {
+            if (received.followsNacked()) {
+                nackInOrder(List.of(received));
+            } else {
+                storable.add(received);
+            }
+        }
+        return storable;
     }
 
     /** Waits a moment for a message, and takes those that have come in meanwhile. */
@@ -186,7 +198,7 @@ final class StoreThenAck extends MessageIntake {
         long deadline = System.nanoTime() + shared.patience().toNanos();
         List<Received> left = batch;
         refusedByHook.clear();
-        while (true) {
+        while (!left.isEmpty()) {
             RegisteredChannel current = shared.channels().find(channel).orElse(null);
             if (current == null || storeWithinMemory(current, left)) {
                 return; // all answered, or undeployed meanwhile: Pub/Sub keeps them
@@ -214,7 +226,7 @@ final class StoreThenAck extends MessageIntake {
                 .mapToLong(received -> current.inflatedSize(received.message().getData()))
                 .max()
                 .orElse(0);
-        return shared.storing().withRoomFor(bytes + inflated, () -> store(current, messages));
+        return shared.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
     }
 
     /** Reads the keys of these messages, and stores and answers them in their order. Returns false when the database is away. */

@@ -144,7 +144,7 @@
     <!-- A statement of its own after the lock: it must see what the last holder did. Its questions are ordered reads of the first
          row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is MessageMemory.SMALL. A paused channel has no open message, so a pause
     applies to every node from its commit. -->
-    <select id="oldestOpen" resultType="io.github.flowablepubsub.inbox.InboxRow" flushCache="true">
+    <sql id="rowOfLane">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
             case when r.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION', 'SUSPENDED', 'HELD_BACK',
@@ -183,12 +183,23 @@
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
         from ${prefix}FLW_PUBSUB_INBOX r
         where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
-            and r.ORDER_KEY_ = #{orderKey} and r.STATE_ = 'OPEN'
+            and r.ORDER_KEY_ = #{orderKey}
+  </sql>
+
+  <!-- A paused channel has no open message, so a pause applies to every node from its commit. -->
+  <select id="oldestOpen" resultType="io.github.flowablepubsub.inbox.InboxRow" flushCache="true">
+    <include refid="rowOfLane"/>
+      and r.STATE_ = 'OPEN'
             and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
                 where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
         limit 1
     </select>
+
+  <select id="openRow" resultType="io.github.flowablepubsub.inbox.InboxRow" flushCache="true">
+    <include refid="rowOfLane"/>
+      and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
+  </select>
 
     <sql id="bodyBytes">coalesce(octet_length(r.PAYLOAD_), octet_length(r.PAYLOAD_BYTES_), 0) BODY_BYTES_</sql>
 
@@ -213,12 +224,20 @@
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
-    <update id="unmark">
-        update ${prefix}FLW_PUBSUB_INBOX
-        set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR} where ID_ = #{id}
-    </update>
+    <!-- Not guarded by the reason: the statement must wait for a mark that is being committed. -->
+  <update id="unmark">
+    <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+    set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
+    where <include refid="asSeen"/>
+  </update>
 
-    <update id="change">
+  <sql id="asSeen">
+    ID_ = #{seen.id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{seen.state}
+      and ATTEMPTS_ = #{seen.attempts}
+      and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
+  </sql>
+
+  <update id="change">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
         set STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
             REASON_ = #{change.reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR},
@@ -235,10 +254,8 @@
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
             FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR}
                 else coalesce(#{by,jdbcType=VARCHAR}, FINISHED_BY_) end
-        where ID_ = #{seen.id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{seen.state}
-            and ATTEMPTS_ = #{seen.attempts}
-            and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
-    </update>
+        where <include refid="asSeen"/>
+  </update>
 
     <!-- Of a busy key no more are looked at: it must not make parking dear. -->
     <sql id="predecessors">

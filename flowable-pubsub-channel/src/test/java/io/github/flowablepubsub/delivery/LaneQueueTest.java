@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -81,13 +82,13 @@ class LaneQueueTest {
     }
 
     @Test
-    void whoeverWaitsForFewerLanesHearsOfThem() throws InterruptedException {
+    void aRefillIsDueWhenAChannelWithFewLanesMakesProgress() throws InterruptedException {
         queue.offer(A);
         queue.offer(B);
         CompletableFuture<Void> fewer = CompletableFuture.runAsync(
                 () -> {
                     try {
-                        queue.awaitReadyBelow(2, Duration.ofMinutes(1));
+                        queue.awaitRefill(Set.of(CHANNEL), Duration.ofMinutes(1));
                     } catch (InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -96,6 +97,7 @@ class LaneQueueTest {
         TimeUnit.MILLISECONDS.sleep(100); // it waits by then
         assertThat(fewer).isNotDone();
         queue.take();
+        queue.visited(CHANNEL, InboxDelivery.Visit.PROGRESS);
         fewer.orTimeout(5, TimeUnit.SECONDS).join();
     }
 
@@ -149,7 +151,7 @@ class LaneQueueTest {
         large.offer(B, ReadyLanes.Priority.BACKLOG);
         Stream.of("1", "2", "3", "4").forEach(key -> large.offer(new Lane(CHANNEL, key)));
         StringBuilder order = new StringBuilder();
-        while (large.ready() > 0) {
+        while (large.ready(CHANNEL) > 0) {
             order.append(large.take().orderKey());
         }
         assertThat(order).hasToString("123b4e");
@@ -160,7 +162,7 @@ class LaneQueueTest {
         LaneQueue large = new LaneQueue(2000);
         IntStream.range(0, 1000).forEach(i -> large.offer(new Lane(CHANNEL, "stale" + i)));
         large.offer(A);
-        IntStream.range(0, 30).forEach(i -> large.visited(CHANNEL, true));
+        IntStream.range(0, 30).forEach(i -> large.visited(CHANNEL, InboxDelivery.Visit.EMPTY));
         large.offer(B);
         List<Lane> first = new ArrayList<>();
         while (first.size() < 30) {

@@ -1,0 +1,57 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageMemory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** The lanes that wait for memory. They hold no worker or connection, and are offered again when their memory is granted. Thread safe. */
+final class MemoryWaits {
+
+    /** Granted memory is taken back after this time if the lane gets no worker, as when the steps of its channel hang. */
+    private static final Duration UNCLAIMED = Duration.ofSeconds(10);
+
+    private final MessageMemory memory;
+    private final Consumer<Lane> onGrant;
+    private final Map<Lane, BodyReservation> waiting = new HashMap<>();
+    private final Map<Lane, Long> grantedSince = new HashMap<>();
+
+    MemoryWaits(MessageMemory memory, Consumer<Lane> onGrant) {
+        this.memory = memory;
+        this.onGrant = onGrant;
+    }
+
+    /** Returns the reservation that the lane has waited with, or an empty one. The caller closes it, or hands it to {@link #keep}. */
+    synchronized BodyReservation claim(Lane lane) {
+        grantedSince.remove(lane);
+        BodyReservation kept = waiting.remove(lane);
+        return kept != null ? kept : new BodyReservation(memory, lane.channel(), () -> onGrant.accept(lane));
+    }
+
+    synchronized void keep(Lane lane, BodyReservation reservation) {
+        waiting.put(lane, reservation);
+    }
+
+    synchronized boolean contains(Lane lane) {
+        return waiting.containsKey(lane);
+    }
+
+    /** Call it several times a second. The lane stays in the queue, and requests memory again when it gets a worker. */
+    synchronized void releaseUnclaimed() {
+        long now = System.nanoTime();
+        for (Lane lane : List.copyOf(waiting.keySet())) {
+            if (Objects.requireNonNull(waiting.get(lane)).isGranted()
+                    && now - grantedSince.computeIfAbsent(lane, any -> now) > UNCLAIMED.toNanos()) {
+                claim(lane).close();
+            }
+        }
+    }
+
+    synchronized void releaseAll() {
+        List.copyOf(waiting.keySet()).forEach(lane -> claim(lane).close());
+    }
+}

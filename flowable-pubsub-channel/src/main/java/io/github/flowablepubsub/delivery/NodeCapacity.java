@@ -1,0 +1,154 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.MessageMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares a node's workers, connections and memory among its channels, in both ack modes. Each channel is guaranteed a share. The rest is
+ * granted in turn, and a release wakes whoever is next. Thread safe.
+ */
+@Internal
+public final class NodeCapacity {
+
+    private final Concurrency concurrency;
+    private final ChannelRegistry channels;
+    private final long outstandingBytes;
+    private final MessageMemory storing;
+    private final MessageMemory delivering;
+
+    /** A channel for each connection that one of its deliveries holds. */
+    private final Multiset<ChannelId> connections = HashMultiset.create();
+
+    private final List<Request> waiting = new ArrayList<>();
+
+    /**
+     * Divides the message memory: half for outstanding messages, and a quarter each for storing and delivering. Those two are apart, so
+     * that a slow process step never keeps messages from being stored.
+     */
+    public NodeCapacity(Concurrency concurrency, long messageMemory, ChannelRegistry channels) {
+        this.concurrency = concurrency;
+        this.channels = channels;
+        this.outstandingBytes = messageMemory / 2;
+        this.storing = new MessageMemory(messageMemory / 4, () -> channels.all().size());
+        this.delivering =
+                new MessageMemory(messageMemory / 4, () -> channels.all().size());
+    }
+
+    Concurrency concurrency() {
+        return concurrency;
+    }
+
+    /** Returns the memory for bodies that are being stored. */
+    public MessageMemory storing() {
+        return storing;
+    }
+
+    /** Returns the memory for bodies that are being delivered. */
+    public MessageMemory delivering() {
+        return delivering;
+    }
+
+    /** Returns how many bytes Pub/Sub may have outstanding on this node. */
+    public long outstandingBytes() {
+        return outstandingBytes;
+    }
+
+    /** Returns how many bytes Pub/Sub may have outstanding on each subscription, which is an equal part of the node's. */
+    public long outstandingBytesPerSubscription() {
+        int subscriptions = channels.all().stream()
+                .mapToInt(channel -> channel.subscriptions().size())
+                .sum();
+        return outstandingBytes / Math.max(1, subscriptions);
+    }
+
+    /** Returns whether a channel may have one more relay worker, given the channels of the busy ones. */
+    boolean admitsWorker(ChannelId channel, Multiset<ChannelId> busy) {
+        return admits(channel, busy, concurrency.maxWorkers());
+    }
+
+    /**
+     * The one rule for workers and connections. A channel stays within its own cap. Beyond its first, it leaves one for each channel that
+     * has none, up to half of the limit.
+     */
+    private boolean admits(ChannelId channel, Multiset<ChannelId> busy, int limit) {
+        int free = limit - busy.size();
+        int own = busy.count(channel);
+        if (own == 0) {
+            return free > 0;
+        }
+        int cap = channels.find(channel)
+                .map(found -> found.config().consumer().maxConcurrentDeliveries())
+                .orElse(0);
+        int idleChannels = Math.max(0, channels.all().size() - busy.elementSet().size());
+        return (cap == 0 || own < cap) && free > Math.min(idleChannels, limit / 2);
+    }
+
+    /** Waits until a delivery of this channel may take a connection. The caller must {@link #releaseConnection}. */
+    void acquireConnection(ChannelId channel) throws InterruptedException {
+        Request request = new Request(channel, Thread.currentThread(), new CountDownLatch(1));
+        synchronized (this) {
+            waiting.add(request);
+            grantConnections();
+        }
+        try {
+            request.granted().await();
+        } catch (InterruptedException e) {
+            withdraw(request);
+            throw e;
+        }
+    }
+
+    synchronized void releaseConnection(ChannelId channel) {
+        connections.remove(channel);
+        grantConnections();
+    }
+
+    /** Counts those of these threads that wait for a connection. */
+    synchronized int waitingForConnection(Set<Thread> threads) {
+        return (int) waiting.stream()
+                .filter(request -> threads.contains(request.thread()))
+                .count();
+    }
+
+    /** Returns whether no connection and no memory is held or requested. */
+    public synchronized boolean isIdle() {
+        return connections.isEmpty() && waiting.isEmpty() && storing.isIdle() && delivering.isIdle();
+    }
+
+    private record Request(ChannelId channel, Thread thread, CountDownLatch granted) {}
+
+    private synchronized void withdraw(Request request) {
+        if (!waiting.remove(request)) {
+            releaseConnection(request.channel());
+        }
+    }
+
+    private void grantConnections() {
+        for (Request next = nextRequest(); next != null; next = nextRequest()) {
+            waiting.remove(next);
+            connections.add(next.channel());
+            next.granted().countDown();
+        }
+    }
+
+    /** Returns the oldest request of the admitted channel that holds the fewest connections. */
+    private @Nullable Request nextRequest() {
+        Request next = null;
+        for (Request request : waiting) {
+            boolean fewer = next == null || connections.count(request.channel()) < connections.count(next.channel());
+            if (fewer && admits(request.channel(), connections, concurrency.connections())) {
+                next = request;
+            }
+        }
+        return next;
+    }
+}

@@ -1,0 +1,39 @@
+package io.github.flowablepubsub.subscriber;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.pubsub.v1.PubsubMessage;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The ordering keys of which one subscriber has nacked a message. The subscriber may already hold later messages of such a key. Each is
+ * nacked once, because it must not overtake; Pub/Sub then redelivers all of them in order. Thread safe.
+ */
+final class NackedKeys {
+
+    private static final int MAX_KEYS = 10_000;
+
+    /** The ids of the nacked messages by ordering key, until one of them comes again. */
+    private final Map<String, Set<String>> nacked = CacheBuilder.newBuilder()
+            .maximumSize(MAX_KEYS)
+            .<String, Set<String>>build()
+            .asMap();
+
+    void add(PubsubMessage message) {
+        if (!message.getOrderingKey().isEmpty()) {
+            nacked.computeIfAbsent(message.getOrderingKey(), any -> ConcurrentHashMap.newKeySet())
+                    .add(message.getMessageId());
+        }
+    }
+
+    /** Returns whether the message follows a nacked one. Ask once for each message, in the order of receipt. */
+    boolean isSuccessor(PubsubMessage message) {
+        Set<String> before = nacked.get(message.getOrderingKey());
+        boolean redelivered = before != null && before.contains(message.getMessageId());
+        if (redelivered) {
+            nacked.remove(message.getOrderingKey());
+        }
+        return before != null && !redelivered;
+    }
+}

@@ -1,0 +1,148 @@
+package io.github.flowablepubsub.operations;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pause, or the time behind a parked message, costs no message. */
+@Tag("once")
+class PauseTest {
+
+    private static final String EXPIRING =
+            "'buffer': {'timeToLive': 'PT2S'}, 'parking': {'onNoMatch': 'discard', 'laterMessages': 'wait'}";
+
+    @Test
+    void aReceiverThatAppearsDuringAPauseGetsItsMessageHoweverSlowlyTheBacklogDrains() {
+        try (BillingLab lab = new BillingLab()) {
+            ChannelId orders = lab.channel(
+                    "orders", "{" + EXPIRING.replace("PT2S", "PT4S") + "}", "{'maxConcurrentDeliveries': 1}");
+            BillingLab.Gate service = lab.block("order");
+            IntStream.range(0, 5).forEach(i -> lab.publish("orders", "paid", "order" + i));
+            soon().until(() -> lab.database.rows("WAITING") == 5);
+            pause(lab.operator, orders);
+            soon().until(() -> lab.database.count("FLW_PUBSUB_INBOX", "EXPIRES_AT_ < current_timestamp") == 5);
+            IntStream.range(0, 5).forEach(i -> lab.start("order" + i));
+            soon().until(() -> lab.database.rows("OPEN") == 5);
+
+            lab.operator.resume(orders, "erika", null);
+            soon().until(() ->
+                    lab.database.count("FLW_PUBSUB_PAUSE", "CHANGED_AT_ < dateadd(second, -4, current_timestamp)")
+                            == 1);
+            service.open();
+
+            soon().until(() -> lab.database.rows("OPEN") == 0);
+            assertThat(lab.done("orders")).isEqualTo(5);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"discard", "sql"})
+    void theTimeBehindAParkedMessageDoesNotCount(String repair) {
+        try (BillingLab lab = new BillingLab(settings -> settings.setSweepInterval(Duration.ofMillis(200)))) {
+            lab.channel("orders", "{" + EXPIRING + "}");
+            lab.start("A-1");
+            lab.start("A-1");
+            InboxMessage ambiguous = lab.message(lab.publish("orders", "paid", "A-1"), "PARKED");
+            String successor = lab.publish("orders", "shipped", "A-1");
+            assertThat(lab.message(successor, "WAITING").heldBack()).isTrue();
+            soon().until(() ->
+                    lab.database.count("FLW_PUBSUB_INBOX", "RECEIVED_AT_ < dateadd(second, -2, current_timestamp)")
+                            == 2);
+
+            if (repair.equals("sql")) {
+                lab.inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + ambiguous.id());
+            } else {
+                lab.operator.discard(ambiguous.seen(), "erika", "wrong");
+            }
+
+            InboxMessage expired = lab.message(successor, "DISCARDED");
+            assertThat(expired.attempts())
+                    .as("one attempt at its release, and one at its expiry")
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void messagesBehindOneThatExpiresDoNotEachWaitAnew() {
+        try (BillingLab lab = new BillingLab()) {
+            lab.channel("orders", "{" + EXPIRING + "}");
+
+            IntStream.range(0, 30).forEach(i -> lab.publish("orders", "paid", "A-1"));
+
+            soon().until(() -> lab.database.rows("DISCARDED") == 30); // one after the other would take a minute
+        }
+    }
+
+    @Test
+    void aPauseDuringASlowFailingStepRecordsTheStepsFailure() {
+        try (BillingLab lab = new BillingLab()) {
+            ChannelId orders = lab.channel("orders", "{'retry': {'initialDelay': 'PT0.1S'}}");
+            BillingLab.Gate service = lab.gate();
+            lab.onStep("order", execution -> {
+                service.pass();
+                if (service.arrivals() == 1) {
+                    throw new IllegalStateException("billing is down");
+                }
+            });
+            String id = lab.payOrders("orders", "order", 1, 0).get(0);
+            soon().until(() -> "IN_WORK".equals(lab.message(id, "OPEN").reason()));
+            pause(lab.operator, orders);
+
+            service.open();
+
+            soon().until(() -> lab.message(id, "OPEN").reason(), "PROCESS_FAILED"::equals);
+            assertThat(lab.message(id, "OPEN").error()).contains("billing is down");
+            lab.operator.resume(orders, "erika", null);
+            lab.message(id, "DONE");
+        }
+    }
+
+    @Test
+    void aDirectChannelThatAnotherNodePausesHoldsItsMessages() {
+        UnaryOperator<PubSubSettings> settings =
+                each -> each.setStopTimeout(Duration.ofSeconds(2)).setSweepInterval(Duration.ofSeconds(5));
+        try (BillingLab lab = new BillingLab(settings)) {
+            ChannelId orders = lab.channel(
+                    "orders",
+                    BillingLab.DIRECT,
+                    "{}",
+                    SubscriptionOptions.DEFAULT.withDeadLetterTopic(BillingLab.DEAD_LETTERS, 5));
+            BillingLab.Gate service = lab.block("order");
+            lab.payOrders("orders", "order", 12, 0);
+            service.awaitArrivals(4);
+            try (Node other = Node.start(
+                    lab.database, Node.settings(lab.server.endpoint()).setSubscriberEnabled(false))) {
+                pause(other.pubsub.inbox(), orders);
+
+                service.open();
+                soon().during(Duration.ofSeconds(3))
+                        .until(() -> lab.stats("orders").openStreams() == 0);
+                assertThat(lab.stats("orders").nacks()).isZero();
+                assertThat(lab.done("orders")).isEqualTo(4);
+
+                other.pubsub.inbox().resume(orders, "erika", null);
+            }
+            soon().until(() -> lab.stats("orders").unacked() == 0);
+            assertThat(lab.done("orders")).isEqualTo(12);
+            assertThat(lab.stats("orders").deliveries()).isEqualTo(12);
+        }
+    }
+
+    private static void pause(PubSubInboxService operator, ChannelId channel) {
+        operator.pause(channel, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+    }
+}
