@@ -21,10 +21,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades and rollbacks between the real jars of earlier commits and the installed ones. */
@@ -73,11 +73,14 @@ class DeploymentTest {
         "SCHEMA_3, MariaDB",
         "SCHEMA_4, H2",
         "SCHEMA_4, PostgreSQL",
-        "SCHEMA_4, MariaDB"
+        "SCHEMA_4, MariaDB",
+        "SCHEMA_4_REVISION_2, H2",
+        "SCHEMA_4_REVISION_2, PostgreSQL",
+        "SCHEMA_4_REVISION_2, MariaDB"
     })
     void anUpgradeKeepsAndDeliversEveryRow(Release release, String database) throws IOException {
         install(release, database);
-        assertThat("SCHEMA_" + property("version")).isEqualTo(release.name());
+        assertThat(release.name().replaceFirst("_REVISION_.*", "")).isEqualTo("SCHEMA_" + property("version"));
         stop(release);
         List<String> rows = shipments.rows();
 
@@ -89,9 +92,11 @@ class DeploymentTest {
         assertThat(DatabaseServers.columnsAndIndexes(url)).isNotEmpty().containsExactlyElementsOf(newTables(database));
     }
 
-    @Test
-    void aRollingDeployAndItsRollbackDeliverEveryMessageOnce() throws IOException, InterruptedException {
-        EngineProcess old = install(Release.BASELINE, "PostgreSQL");
+    @ParameterizedTest
+    @MethodSource(Release.BASELINES)
+    void aRollingDeployAndItsRollbackDeliverEveryMessageOnce(Release baseline)
+            throws IOException, InterruptedException {
+        EngineProcess old = install(baseline, "PostgreSQL");
         for (int order = 0; order < BUSY_ORDERS; order++) {
             old.run("order busy" + order);
         }
@@ -108,11 +113,11 @@ class DeploymentTest {
             assertThat(Integer.parseInt(property("revision"))).isPositive();
             awaitDeliveries(current);
             awaitDeliveries(old);
-            stop(Release.BASELINE);
+            stop(baseline);
             shipments.unblock(current, "old-");
             shipments.storeEveryState(current, "new-");
 
-            start(Release.BASELINE);
+            start(baseline);
             awaitDeliveries(old);
             awaitDeliveries(current);
             stop(Release.CURRENT);
@@ -122,7 +127,7 @@ class DeploymentTest {
             load.shutdown();
         }
         assertThat(load.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-        finish(Release.BASELINE);
+        finish(baseline);
     }
 
     @ParameterizedTest
@@ -148,17 +153,18 @@ class DeploymentTest {
         finish(Release.CURRENT);
     }
 
-    @Test
-    void theSqlThatTheBaselineDocumentsStillRuns() throws IOException {
+    @ParameterizedTest
+    @MethodSource(Release.BASELINES)
+    void theSqlThatTheBaselineDocumentsStillRuns(Release baseline) throws IOException {
         install(Release.CURRENT, "PostgreSQL");
         stop(Release.CURRENT);
 
         for (String page : List.of(
                 "a-message-hangs.md", "monitoring.md", "operations.md", "bpmn-messages.md", "install-and-remove.md")) {
-            Release.BASELINE.documentedSql(page, "[\\w -]+").forEach(shipments.jdbc::execute);
+            baseline.documentedSql(page, "[\\w -]+").forEach(shipments.jdbc::execute);
         }
 
-        // The last page removes the plugin, but leaves the revision, which it does not know.
+        // The last page removes the plugin. A release that knows no revision leaves that property.
         start(Release.CURRENT);
         assertThat(shipments.rows()).isEmpty();
         stop(Release.CURRENT);

@@ -24,6 +24,8 @@ import javassist.CtClass;
 import javassist.CtConstructor;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guards the types that {@code docs/api.md} lists. */
 class JavaApiTest {
@@ -46,14 +48,17 @@ class JavaApiTest {
                             listed.add(BASE + row.group(1) + "." + type.group(1).replace('.', '$')));
         }
         listed.add(Internal.class.getName());
+        types = compareWith(Release.SCHEMA_4_REVISION_2);
+    }
 
+    private static List<JApiClass> compareWith(Release baseline) {
         var options = new JarArchiveComparatorOptions();
         options.getClassPathEntries().addAll(Release.CLASS_PATH);
         // Optional dependencies of the other Flowable and Spring Boot line.
         options.getIgnoreMissingClasses()
                 .setIgnoreMissingClassRegularExpression(
                         List.of(Pattern.compile("org\\.(flowable|springframework)\\..*")));
-        types = new JarArchiveComparator(options).compare(jars(Release.BASELINE), jars(Release.CURRENT));
+        return new JarArchiveComparator(options).compare(jars(baseline), jars(Release.CURRENT));
     }
 
     private static List<JApiCmpArchive> jars(Release release) {
@@ -95,10 +100,11 @@ class JavaApiTest {
                 .isEmpty();
     }
 
-    @Test
-    void theBaselinesApiIsSourceAndBinaryCompatible() {
+    @ParameterizedTest
+    @MethodSource(Release.BASELINES)
+    void theBaselinesApiIsSourceAndBinaryCompatible(Release baseline) {
         List<String> breaks = new ArrayList<>();
-        for (JApiClass type : types) {
+        for (JApiClass type : compareWith(baseline)) {
             String name = type.getFullyQualifiedName();
             if (!isApi(name) || type.getOldClass().filter(JavaApiTest::isPublic).isEmpty()) {
                 continue;

@@ -14,9 +14,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every name that a release offers still exists. The expected names are read from that release's own jars. */
 class NamesTest {
@@ -24,18 +24,19 @@ class NamesTest {
     private static final Map<Release, List<String>> probed = new EnumMap<>(Release.class);
 
     @ParameterizedTest
-    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4"})
+    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4", "SCHEMA_4_REVISION_2"})
     void applicationProperties(Release release) throws IOException {
         assertKept(properties(release), properties(Release.CURRENT), "flowable.pubsub.relay.threads");
     }
 
-    @Test
-    void channelOptionsAndTheirValues() throws IOException {
-        assertKept(options(Release.BASELINE), options(Release.CURRENT), "inbound.policy.ack=afterStore");
+    @ParameterizedTest
+    @MethodSource(Release.BASELINES)
+    void channelOptionsAndTheirValues(Release baseline) throws IOException {
+        assertKept(options(baseline), options(Release.CURRENT), "inbound.policy.ack=afterStore");
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4"})
+    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4", "SCHEMA_4_REVISION_2"})
     void routesJsonFieldsAndMetrics(Release release) throws Exception {
         assertKept(probe(release), probe(Release.CURRENT), "metric flowable.pubsub.messages.parked COUNTER reason");
     }

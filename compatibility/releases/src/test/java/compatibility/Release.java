@@ -17,10 +17,11 @@ enum Release {
     SCHEMA_2("39f064f"),
     SCHEMA_3("6570609"),
     SCHEMA_4("9ca2565"),
+    SCHEMA_4_REVISION_2("6fab99f"),
     CURRENT("current");
 
-    /** The latest release. */
-    static final Release BASELINE = SCHEMA_4;
+    /** The releases whose whole API is kept, and whose nodes may run beside current ones. */
+    static final String BASELINES = "compatibility.Release#baselines";
 
     static final List<String> MODULES = List.of("channel", "starter", "test");
     static final List<String> CLASS_PATH =
@@ -30,6 +31,10 @@ enum Release {
 
     Release(String commit) {
         this.commit = commit;
+    }
+
+    static List<Release> baselines() {
+        return List.of(SCHEMA_4, SCHEMA_4_REVISION_2);
     }
 
     Path sources() {
