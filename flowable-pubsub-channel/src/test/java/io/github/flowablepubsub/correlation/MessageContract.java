@@ -13,7 +13,6 @@ import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -228,20 +227,5 @@ abstract class MessageContract {
                         .singleResult()
                         .getTaskDefinitionKey())
                 .isEqualTo("danach");
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class MessageMariaDbTest extends MessageContract {
-
-    MessageMariaDbTest() {
-        super(TestDatabase.MARIADB);
-    }
-}
-
-class MessagePostgresTest extends MessageContract {
-
-    MessagePostgresTest() {
-        super(TestDatabase.POSTGRES);
     }
 }

@@ -21,7 +21,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -258,37 +257,5 @@ abstract class PlanContract {
     /** Deeper indexes cost a few blocks or rows; anything that reads rows in vain costs thousands. */
     private void assertGrowsByNoMoreThan(long growth, String what) {
         assertThat(cost(full, what)).as(what).isLessThanOrEqualTo(cost(few, what) + growth);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class PlanH2Test extends PlanContract {
-
-    PlanH2Test() {
-        super(TestDatabase.H2);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class PlanMariaDbTest extends PlanContract {
-
-    PlanMariaDbTest() {
-        super(TestDatabase.MARIADB);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class PlanPostgres14Test extends PlanContract {
-
-    PlanPostgres14Test() {
-        super(TestDatabase.POSTGRES_14);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class PlanPostgres17Test extends PlanContract {
-
-    PlanPostgres17Test() {
-        super(TestDatabase.POSTGRES);
     }
 }

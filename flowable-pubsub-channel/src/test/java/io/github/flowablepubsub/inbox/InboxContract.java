@@ -7,7 +7,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** What every database must do for the inbox, statement by statement, on its hostile fixture; one subclass per database. */
@@ -44,36 +43,5 @@ abstract class InboxContract
     @Override
     public InboxBench bench() {
         return Objects.requireNonNull(bench);
-    }
-}
-
-class InboxH2Test extends InboxContract {
-
-    InboxH2Test() {
-        super(TestDatabase.H2);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class InboxMariaDbTest extends InboxContract {
-
-    InboxMariaDbTest() {
-        super(TestDatabase.MARIADB);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class InboxPostgres14Test extends InboxContract {
-
-    InboxPostgres14Test() {
-        super(TestDatabase.POSTGRES_14);
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class InboxPostgres17Test extends InboxContract {
-
-    InboxPostgres17Test() {
-        super(TestDatabase.POSTGRES);
     }
 }

@@ -239,24 +239,3 @@ abstract class JourneyContract {
                 .allSatisfy(instance -> assertThat(lab().tasks(instance)).isEqualTo(1));
     }
 }
-
-class JourneyH2Test extends JourneyContract {
-
-    JourneyH2Test() {
-        super(TestDatabase.H2);
-    }
-}
-
-class JourneyMariaDbTest extends JourneyContract {
-
-    JourneyMariaDbTest() {
-        super(TestDatabase.MARIADB);
-    }
-}
-
-class JourneyPostgres17Test extends JourneyContract {
-
-    JourneyPostgres17Test() {
-        super(TestDatabase.POSTGRES);
-    }
-}

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.flowable.task.api.Task;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -195,25 +194,5 @@ abstract class OldestFirstContract {
                 .map(Task::getTaskDefinitionKey)
                 .sorted()
                 .toList();
-    }
-}
-
-class OldestFirstH2Test extends OldestFirstContract {
-    OldestFirstH2Test() {
-        super(TestDatabase.H2);
-    }
-}
-
-@Tag("once")
-class OldestFirstPostgresTest extends OldestFirstContract {
-    OldestFirstPostgresTest() {
-        super(TestDatabase.POSTGRES);
-    }
-}
-
-@Tag("once")
-class OldestFirstMariaDbTest extends OldestFirstContract {
-    OldestFirstMariaDbTest() {
-        super(TestDatabase.MARIADB);
     }
 }

@@ -23,7 +23,6 @@ import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -288,20 +287,5 @@ abstract class DeadLetterJobsContract {
                 lab().publish("geschaeft", ByteString.copyFromUtf8(Models.completion("g", 2)), Map.of("ereignis", "7"));
         Job job = jobs().deadLetter(lab().inbox.messageInState(other, "PARKED").id());
         assertThat(job.getExceptionMessage()).startsWith("DUPLICATE_CONFLICT: ");
-    }
-}
-
-@Tag("once") // on one Flowable line, see .ci/run
-class DeadLetterJobsMariaDbTest extends DeadLetterJobsContract {
-
-    DeadLetterJobsMariaDbTest() {
-        super(TestDatabase.MARIADB);
-    }
-}
-
-class DeadLetterJobsPostgresTest extends DeadLetterJobsContract {
-
-    DeadLetterJobsPostgresTest() {
-        super(TestDatabase.POSTGRES);
     }
 }

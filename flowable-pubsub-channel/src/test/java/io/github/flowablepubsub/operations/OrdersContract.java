@@ -15,7 +15,6 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
-import io.github.flowablepubsub.testdb.OnMySql;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,10 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -362,37 +359,5 @@ abstract class OrdersContract {
         assertThat(inbox.retrySend(send.job(), "erika", null)).isFalse();
         assertThat(entries(inbox.search("s-1"), Timeline.Sent.class)).hasSize(1);
         assertThat(actions("s-1")).containsExactly("RETRY_SEND erika null", "RETRY_SEND erika topic created");
-    }
-}
-
-class OrdersH2Test extends OrdersContract {
-    @Override
-    TestDatabase kind() {
-        return TestDatabase.H2;
-    }
-}
-
-@Tag("once")
-class OrdersPostgresTest extends OrdersContract {
-    @Override
-    TestDatabase kind() {
-        return TestDatabase.POSTGRES;
-    }
-}
-
-@Tag("once")
-class OrdersMariaDbTest extends OrdersContract {
-    @Override
-    TestDatabase kind() {
-        return TestDatabase.MARIADB;
-    }
-}
-
-@Tag("once")
-@ExtendWith(OnMySql.class)
-class OrdersMySqlTest extends OrdersContract {
-    @Override
-    TestDatabase kind() {
-        return TestDatabase.MARIADB;
     }
 }

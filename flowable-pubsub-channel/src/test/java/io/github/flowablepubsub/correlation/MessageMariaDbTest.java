@@ -1,0 +1,12 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once") // on one Flowable line, see .ci/run
+class MessageMariaDbTest extends MessageContract {
+
+    MessageMariaDbTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

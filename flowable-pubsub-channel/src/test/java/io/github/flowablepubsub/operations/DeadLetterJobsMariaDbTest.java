@@ -1,0 +1,12 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once") // on one Flowable line, see .ci/run
+class DeadLetterJobsMariaDbTest extends DeadLetterJobsContract {
+
+    DeadLetterJobsMariaDbTest() {
+        super(TestDatabase.MARIADB);
+    }
+}
