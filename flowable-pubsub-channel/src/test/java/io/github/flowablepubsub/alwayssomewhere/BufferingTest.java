@@ -2,9 +2,9 @@ package io.github.flowablepubsub.alwayssomewhere;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;

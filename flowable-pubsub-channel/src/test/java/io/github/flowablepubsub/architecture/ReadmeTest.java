@@ -3,7 +3,6 @@ package io.github.flowablepubsub.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.connection.PubSubConnection;
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.inbox.InboxFilter;
@@ -12,6 +11,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.InboxBulk;

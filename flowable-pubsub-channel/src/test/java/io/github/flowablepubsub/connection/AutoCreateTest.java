@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.api.gax.core.NoCredentialsProvider;
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.TestDatabase;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InterceptedDataSource;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.SQLException;
 import java.time.Duration;

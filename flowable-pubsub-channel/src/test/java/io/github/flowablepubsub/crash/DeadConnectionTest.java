@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.pubsub.v1.SubscriberGrpc;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;

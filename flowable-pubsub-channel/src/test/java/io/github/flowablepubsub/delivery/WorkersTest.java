@@ -2,7 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.crash.LogLines;
+import io.github.flowablepubsub.lab.LogLines;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package io.github.flowablepubsub.nothingstopstherest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;

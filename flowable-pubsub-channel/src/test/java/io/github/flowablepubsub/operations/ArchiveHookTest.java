@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ticker;
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.FinishedMessage;
 import io.github.flowablepubsub.inbox.InboxBench;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

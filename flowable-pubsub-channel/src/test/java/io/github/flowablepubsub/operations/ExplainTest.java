@@ -2,10 +2,10 @@ package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.AuditEntry;
@@ -13,6 +12,7 @@ import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import io.github.flowablepubsub.testdb.TestDatabase;

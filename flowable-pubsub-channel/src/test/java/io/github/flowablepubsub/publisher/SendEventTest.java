@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;

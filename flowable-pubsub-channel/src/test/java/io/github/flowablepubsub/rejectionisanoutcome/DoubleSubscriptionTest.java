@@ -4,12 +4,12 @@ import static io.github.flowablepubsub.lab.Lab.eventually;
 import static io.github.flowablepubsub.lab.Models.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.events.InboxEvent.DoubleSubscription;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.testdb.TestDatabase;

@@ -3,10 +3,10 @@ package io.github.flowablepubsub.safebeforeack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Ledger;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.server.SubscriptionStats;

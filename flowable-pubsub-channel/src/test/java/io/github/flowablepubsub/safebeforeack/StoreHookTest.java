@@ -3,11 +3,11 @@ package io.github.flowablepubsub.safebeforeack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;

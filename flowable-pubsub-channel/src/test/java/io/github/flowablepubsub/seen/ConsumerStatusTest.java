@@ -2,8 +2,8 @@ package io.github.flowablepubsub.seen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import io.github.flowablepubsub.testdb.TestDatabase;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.crash;
+package io.github.flowablepubsub.lab;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
