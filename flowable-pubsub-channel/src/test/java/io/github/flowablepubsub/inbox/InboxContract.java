@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
-import io.github.flowablepubsub.operations.LookContract;
+import io.github.flowablepubsub.operations.InboxQueryContract;
 import io.github.flowablepubsub.operations.OperatorRowContract;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Objects;
@@ -20,7 +20,7 @@ abstract class InboxContract
                 WakeUpContract,
                 RetentionContract,
                 StateContract,
-                LookContract,
+                InboxQueryContract,
                 OperatorRowContract {
 
     private final TestDatabase kind;

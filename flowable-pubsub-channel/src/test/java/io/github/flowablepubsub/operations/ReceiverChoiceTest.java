@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** The way out of an ambiguity: an operator chooses who gets the message. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ChosenTest {
+class ReceiverChoiceTest {
 
     private static final String PROCESS = "auftrag-ausfuehrung";
 

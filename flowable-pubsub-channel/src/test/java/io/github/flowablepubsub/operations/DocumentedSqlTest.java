@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The statements of {@code docs/a-message-hangs.md} and {@code docs/operations.md} say what they are said to say, and repair. */
 @Tag("once") // on one Flowable line, see .ci/run
-class WhatNowTest {
+class DocumentedSqlTest {
 
     private static final String CHANNEL = "auftragRueckmeldungen";
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What operators find. */
-public interface LookContract {
+public interface InboxQueryContract {
 
     InboxBench bench();
 
