@@ -12,11 +12,13 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A message that nobody waits for yet: it waits, and says so. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("always-somewhere")
 public class BufferingTest {
 
     private static final String SHORT = "{\"buffer\": {\"timeToLive\": \"PT1S\"}}";

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Packages follow the data flow; their edges are exactly these, and there is no cycle. */
@@ -95,6 +96,7 @@ class ArchitectureTest {
     }
 
     /** A node's clock may be wrong. Only {@link TableState} reads it, to say when this node has looked. */
+    @Tag("database-time")
     @Test
     void messagesKnowOnlyTheDatabasesClock() {
         assertThat(CLASSES.stream()

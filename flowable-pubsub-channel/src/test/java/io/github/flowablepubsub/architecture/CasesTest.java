@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class CasesTest {
 
     private static final Pattern NUMBER = Pattern.compile("#(\\d+)");
     private static final Pattern METHOD = Pattern.compile("`(\\w+)\\.(\\w+)#(\\w+)`");
+    private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"([^\"]+)\"\\)");
 
     private record Case(Set<String> numbers, String tests) {}
 
@@ -87,9 +89,30 @@ class CasesTest {
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee |"))
                 .toList();
         assertThat(guarantees).hasSize(10);
+        Set<String> used = tagsInUse();
         for (String guarantee : guarantees) {
-            tests(guarantee);
+            String tag = guarantee.split("\\|", -1)[1].strip().replace(' ', '-');
+            assertThat(guarantee).endsWith("| `" + tag + "` |");
+            assertThat(used).as("tags of tests").contains(tag);
         }
+    }
+
+    /** A misspelt tag would leave its test out of a selection without notice. */
+    @Test
+    void eachTagIsDocumented() throws IOException {
+        String tables = Files.readString(Path.of("..", "docs", "guarantees.md"))
+                + Files.readString(Path.of("..", "CONTRIBUTING.md"));
+        assertThat(tagsInUse()).isSubsetOf(found(Pattern.compile("\\| `([a-z-]+)` \\|"), tables));
+    }
+
+    private static Set<String> tagsInUse() throws IOException {
+        Set<String> tags = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                tags.addAll(found(TAG, Files.readString(file)));
+            }
+        }
+        return tags;
     }
 
     /** The tests that a line names: one or more, and they exist. */

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Guarantee "database time": a message whose time to live ended before anybody could take it is parked, also by the relay's second look. */
+@Tag("database-time")
 class ExpiryRaceTest {
 
     /** The subscription commits, and the time to live ends, between the commit that makes the row wait and the look once more. */

@@ -20,6 +20,7 @@ class FrozenNodeTest {
     private static final int OTHERS = 20;
     private static final Duration SHORT = Duration.ofMillis(200);
 
+    @Tag("one-at-a-time")
     @Test
     void namastack75HangingNodeKeepsItsKeyAndOthersGoOn() {
         List<String> begun = new CopyOnWriteArrayList<>();

@@ -24,6 +24,7 @@ class KilledNodeTest {
     private static final Duration SHORT = Duration.ofMillis(500);
 
     /** camunda/camunda#26926: a crash after the trigger and before the done mark triggered twice. */
+    @Tag("one-transaction")
     @ParameterizedTest
     @EnumSource(names = {"BEFORE_COMMIT", "AFTER_COMMIT"})
     void camunda26926CrashBetweenTriggerAndCommitMovesEachInstanceOnce(ChildMain.Hang point) {
@@ -115,6 +116,7 @@ class KilledNodeTest {
     }
 
     /** A process that takes all memory kills its node. Each attempt must count, or the message kills one node after the other. */
+    @Tag("nothing-stops-the-rest")
     @Test
     void aNodeThatDiesInTheMiddleOfAProcessCountsAsItsFailure() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {

@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Guarantee "one transaction": a message moves its receiver from where it waits, and from nowhere else. */
+@Tag("one-transaction")
 class MovedOnTest {
 
     private static final String PROCESS =

@@ -26,6 +26,7 @@ class SmallHeapTest {
             "{\"sku\": \"A-4711\", \"text\": \"Wartung der Anlage, Pauschale in € laut Vertrag\", \"quantity\": 3},"
                     .repeat(95_000));
 
+    @Tag("nothing-stops-the-rest")
     @Test
     void largeBodiesOnSeveralChannelsAreEachDeliveredOnce() {
         try (Lab lab =

@@ -171,6 +171,7 @@ class TwoAppsTest {
         }
     }
 
+    @Tag("one-transaction")
     @Test
     void eachOrderMovesBothAppsOnce_whateverIsKilled() throws IOException {
         System.out.println("Two apps: " + ORDERS + " orders, -Dapps.seed=" + SEED);

@@ -33,6 +33,7 @@ class VolumeTest {
     private int kills;
 
     /** At full size on one database, and in short on another. */
+    @Tag("always-somewhere")
     @ParameterizedTest
     @CsvSource({"POSTGRES, 100", "MARIADB, 50"})
     void everyTrancheOnceAndInOrderThroughKillsAndRedelivery(TestDatabase kind, int percent) {

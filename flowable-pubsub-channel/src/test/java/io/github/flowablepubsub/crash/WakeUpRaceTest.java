@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Guarantee "no missed wake-up": no wake-up is lost, whatever the order of steps; nothing here is found by a sweep, for there is none. */
+@Tag("no-missed-wake-up")
 class WakeUpRaceTest {
 
     /**

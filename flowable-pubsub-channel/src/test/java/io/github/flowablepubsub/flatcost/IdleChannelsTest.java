@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Idle channels share their statements and threads. */
 @Tag("once")
+@Tag("flat-cost")
 class IdleChannelsTest {
     private static final int CHANNELS = 30;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * looks for due rows from the beginning passes it again and again. Counted in buffers.
  */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("flat-cost")
 class LongTransactionTest {
 
     private static final int FINISHED = 3_000;

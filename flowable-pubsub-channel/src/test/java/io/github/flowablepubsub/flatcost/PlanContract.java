@@ -21,6 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
  * many. The rows are due and of many keys, behind one key, waiting, held back, parked and done.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("flat-cost")
 abstract class PlanContract {
 
     private static final int FEW = 16;

@@ -15,9 +15,11 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What storing a batch takes: only channels with deduplication keys pay for them. */
+@Tag("flat-cost")
 class StoreStatementsTest {
 
     private static final ChannelId CHANNEL = new ChannelId("zaehlen", "");

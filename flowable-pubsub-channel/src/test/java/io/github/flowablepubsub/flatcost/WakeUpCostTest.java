@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * with a few other messages that wait, and with {@value #FULL} times as many. Nothing sweeps meanwhile.
  */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("flat-cost")
 class WakeUpCostTest {
 
     private static final int FEW = 16;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is due, waits, or is woken, by the database's clock alone (rules R5, R6). */
@@ -83,6 +84,7 @@ public interface DueContract {
     }
 
     /** Rule R5: what the node believes the time is does not matter, nor does its zone; a quarter of an hour is seen. */
+    @Tag("database-time")
     @Test
     default void theDatabasesClockDecides() {
         ChannelId channel = bench().newChannel();

@@ -20,6 +20,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -210,6 +211,7 @@ abstract class JourneyContract {
                 .isEqualTo(1);
     }
 
+    @Tag("one-at-a-time")
     @Test
     void messagesOfAnOrderGoOneByOneInTheirOrderOverBothNodes() {
         List<String> instances = new ArrayList<>();

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
  * memory warm, and definitions change meanwhile, on it or on another node.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("no-missed-wake-up")
 class DefinitionChangeTest {
 
     private static final int FIELDS = 5;

@@ -13,11 +13,13 @@ import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A receiver that is suspended: its message waits, woken by the activation, however long it takes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("no-missed-wake-up")
 class SuspendedTest {
 
     private final Lab lab = Lab.start(TestDatabase.POSTGRES);

@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a wake-up must not do. Nothing sweeps here: the interval is an hour. */
+@Tag("no-missed-wake-up")
 class WakeUpBoundsTest {
 
     private static final int MANY = 300;

@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Deploying, redeploying, undeploying channels: exactly the right consumers, and no subscription with two of them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("nothing-stops-the-rest")
 class ChannelDeploymentTest {
 
     private static final List<String> SUBSCRIPTIONS = List.of("a-sub", "b-sub", "c-sub");

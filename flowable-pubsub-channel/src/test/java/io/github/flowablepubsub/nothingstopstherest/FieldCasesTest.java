@@ -20,11 +20,13 @@ import java.util.stream.IntStream;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Reports from the field about other systems, see {@code docs/cases.md}: each number is the report's. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("nothing-stops-the-rest")
 class FieldCasesTest {
 
     private static final String QUICK = "{\"retry\": {\"initialDelay\": \"PT0.05S\", \"maxDelay\": \"PT0.1S\"}}";

@@ -16,12 +16,14 @@ import java.util.Map;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.eventregistry.api.InboundEventFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One message for which alone something fails that looks as if the database were away: nobody waits for it, and it is seen.
  * MariaDB has its default {@code max_allowed_packet} of 16 MB; it ends the connection of whoever sends more.
  */
+@Tag("nothing-stops-the-rest")
 public class HarmfulMessageTest {
 
     /** Near to the most that Pub/Sub takes. */

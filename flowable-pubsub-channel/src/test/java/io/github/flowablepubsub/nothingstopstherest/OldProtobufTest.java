@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Without Google's BOM an app's protobuf can be older than the client library's generated code, which then can't be loaded. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("nothing-stops-the-rest")
 class OldProtobufTest {
 
     /** The class path of these tests with protobuf as it was before 4.26: without the class that generated code asks first. */

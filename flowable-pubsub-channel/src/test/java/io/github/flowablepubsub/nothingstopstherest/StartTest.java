@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A database that does not answer: at the start, and while health is asked. */
+@Tag("nothing-stops-the-rest")
 class StartTest {
 
     private final PubSubServer server = PubSubServer.start();

@@ -18,11 +18,13 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Guarantee "one at a time" with {@code policy.ack: afterCorrelation}: redeliveries, two nodes, and rows from the time of {@code afterStore}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-at-a-time")
 class DirectOrderTest {
 
     private static final String ACK = "{\"ack\": \"afterCorrelation\"}";

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.flowable.task.api.Task;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a key's messages that have a receiver, the oldest is delivered next, whatever their events. Two nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-at-a-time")
 abstract class OldestFirstContract {
     private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
     private static final String GATEWAY =

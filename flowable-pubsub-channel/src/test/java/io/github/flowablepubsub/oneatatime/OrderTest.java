@@ -25,11 +25,13 @@ import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Guarantee "one at a time" on one node and two: one message of an order at a time, oldest first; other orders never wait. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-at-a-time")
 class OrderTest {
 
     private static final String PATIENT = "{\"retry\": {\"initialDelay\": \"PT0.1S\", \"maxDelay\": \"PT0.1S\"}}";
@@ -246,6 +248,7 @@ class OrderTest {
     }
 
     /** The second one is old when its turn comes, but the instance took the first only now: it will come to the second, too. */
+    @Tag("database-time")
     @Test
     void theTimeToLiveBeginsAnewWithEachDeliveryToASlowInstance() {
         String first = publish("begonnen", "l1");

@@ -21,12 +21,14 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.delegate.JavaDelegate;
 
 /** Generated models and interleavings end as {@link SequentialReference} does. More cases: {@code -Djqwik.tries.default=2000}. */
+@Tag("one-at-a-time")
 class OrderingPropertyTest {
     private static final List<String> EVENTS = List.of("a", "b", "c", "d");
     private static final String START = "start";

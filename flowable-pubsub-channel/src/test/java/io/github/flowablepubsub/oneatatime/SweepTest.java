@@ -7,11 +7,13 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Messages that only a look at the table finds: stored by another node, repaired or changed by SQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-at-a-time")
 class SweepTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What goes beyond one lane or one channel. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("one-transaction")
 public class CrossChannelTest {
 
     private static final String UNIQUE_START =

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * many, none is parked.
  */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("one-transaction")
 class DeadlockTest {
 
     private static final int ORDERS = 100;

@@ -19,11 +19,13 @@ import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** An app's own consumers of events, registered with the event registry, hear of messages as of those of other channels. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-transaction")
 class EventConsumersTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

@@ -15,10 +15,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A pool whose connections are REPEATABLE READ: works, and gets its connections back as they were. */
+@Tag("one-transaction")
 class IsolationTest {
 
     @ParameterizedTest

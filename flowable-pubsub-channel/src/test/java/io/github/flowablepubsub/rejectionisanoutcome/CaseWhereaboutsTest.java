@@ -7,11 +7,13 @@ import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Models;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** What a parked {@code NO_MATCH} tells of cases, where there is a CMMN engine. */
 @EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+@Tag("rejection-is-an-outcome")
 class CaseWhereaboutsTest {
 
     @Test

@@ -23,11 +23,13 @@ import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListen
 import org.flowable.common.engine.api.delegate.event.FlowableEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The warning ahead: a second subscription of one event and key is told when it commits, not when its message comes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("rejection-is-an-outcome")
 class DoubleSubscriptionTest {
 
     private static final String POLICY =

@@ -28,11 +28,13 @@ import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Deliveries that fail: what is the process's fault, what the infrastructure's, what a race. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("rejection-is-an-outcome")
 class FailuresTest {
 
     private static final String QUICK = "\"retry\": {\"initialDelay\": \"PT0.05S\", \"maxDelay\": \"PT0.2S\"%s}";

@@ -7,11 +7,13 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a parked {@code NO_MATCH} tells of its key: where the instance is, when it ended, who was served before. */
+@Tag("rejection-is-an-outcome")
 class NoMatchDetailTest {
 
     @ParameterizedTest

@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** {@code policy.ack: afterCorrelation}: the row comes with the correlation, or the message stays Pub/Sub's. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("safe-before-ack")
 class AckAfterCorrelationTest {
 
     private static final String ACK = "{\"ack\": \"afterCorrelation\"}";

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** {@code deduplication.key}: a publisher that sends a message again, with a new Pub/Sub id, moves nothing twice. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("safe-before-ack")
 class DedupKeyTest {
 
     private static final String EVENT =

@@ -21,9 +21,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code policy.ack: afterCorrelation} while the database or the node goes: nothing acked, nothing lost, nothing twice. */
+@Tag("safe-before-ack")
 class DirectOutageTest {
 
     private static final String SUB = "abgeschlossen-sub";

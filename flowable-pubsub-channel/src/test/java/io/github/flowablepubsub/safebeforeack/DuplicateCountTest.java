@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code DUPLICATES_} tells an operator how often a message came again. */
 @Tag("once")
+@Tag("safe-before-ack")
 public class DuplicateCountTest {
 
     @ParameterizedTest

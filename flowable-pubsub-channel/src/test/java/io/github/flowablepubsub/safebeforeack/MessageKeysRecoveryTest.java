@@ -16,6 +16,7 @@ import org.flowable.eventregistry.api.InboundEventTransformer;
 import org.flowable.eventregistry.impl.event.FlowableEventRegistryEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A failure of the node costs no message its keys, and a message that was stored without keys gets them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("safe-before-ack")
 class MessageKeysRecoveryTest {
     private static final String POLICY =
             "{\"deduplication\": {\"key\": \"correlationKey\"}, \"retry\": {\"initialDelay\": \"PT0.05S\", \"giveUpAfter\": \"PT0S\"}}";

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Channel options of release 6570609; {@code OldestFirstContract} has those that hold messages back. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("safe-before-ack")
 class RestoredOptionsTest {
     private final Lab lab = Lab.start(TestDatabase.H2);
 

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Guarantees "safe before ack" and "always somewhere": committed first, then acked; and every message is answered. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("safe-before-ack")
+@Tag("always-somewhere")
 class StoreThenAckTest {
 
     private static final String SUB = "abgeschlossen-sub";

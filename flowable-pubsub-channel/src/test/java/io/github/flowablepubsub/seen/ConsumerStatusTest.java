@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Guarantee "seen": a consumer that Pub/Sub refuses says so within seconds, and comes back by itself. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("seen")
 class ConsumerStatusTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

@@ -23,11 +23,13 @@ import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListen
 import org.flowable.common.engine.api.delegate.event.FlowableEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** What listeners hear after the commit, of the plugin's own interface and of the engine's dispatcher. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("seen")
 class EventsTest {
 
     private static final String SECRET = "Geheimnis";

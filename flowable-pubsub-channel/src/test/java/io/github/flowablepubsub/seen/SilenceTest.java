@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 /** {@code flowable.pubsub.subscriber.max-silence}: a stream that delivers nothing for so long is replaced. */
 @Tag("once")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("seen")
 class SilenceTest {
 
     private static final String SUB = "c-sub";
