@@ -3,11 +3,11 @@ package io.github.flowablepubsub.correlation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.delivery.CrossChannelTest;
 import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
-import io.github.flowablepubsub.onetransaction.CrossChannelTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.correlation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.github.flowablepubsub.alwayssomewhere.BufferingTest;
+import io.github.flowablepubsub.delivery.BufferingTest;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;

@@ -1,0 +1,410 @@
+package io.github.flowablepubsub.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.subscriber.ConsumerStatus;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.flowable.eventregistry.api.ChannelDefinition;
+import org.flowable.eventregistry.api.InboundEventFilter;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Deploying, redeploying, undeploying channels: exactly the right consumers, and no subscription with two of them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("nothing-stops-the-rest")
+class ChannelDeploymentTest {
+
+    private static final List<String> SUBSCRIPTIONS = List.of("a-sub", "b-sub", "c-sub");
+
+    private final Lab lab =
+            Lab.start(TestDatabase.H2, Map.of("filter", (InboundEventFilter<Object>) (event, info) -> true));
+
+    @BeforeAll
+    void start() {
+        lab.node.deployProcess(Models.PROCESS);
+        lab.server.createTopic("thema");
+    }
+
+    @BeforeEach
+    void subscribe() {
+        SUBSCRIPTIONS.forEach(subscription -> lab.server.createSubscription(subscription, "thema"));
+    }
+
+    /** The next test finds neither channels nor messages. */
+    @AfterEach
+    void undeployAll() {
+        lab.node.events().createChannelDefinitionQuery().list().stream()
+                .map(ChannelDefinition::getDeploymentId)
+                .distinct()
+                .forEach(this::undeploy);
+        awaitConsumers();
+        SUBSCRIPTIONS.forEach(lab.server::deleteSubscription);
+        lab.inbox.sql("delete from FLW_PUBSUB_MATCH_KEY");
+        lab.inbox.sql("delete from FLW_PUBSUB_INBOX");
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private String deploy(String... keysAndSubscriptions) {
+        Map<String, String> files = new LinkedHashMap<>();
+        for (int i = 0; i < keysAndSubscriptions.length; i += 2) {
+            files.put(
+                    keysAndSubscriptions[i] + ".channel",
+                    Models.channel(keysAndSubscriptions[i], keysAndSubscriptions[i + 1], "{}", Lab.FIXED, ""));
+        }
+        return deploy(files);
+    }
+
+    private String deploy(Map<String, String> files) {
+        var deployment = lab.node.events().createDeployment();
+        files.forEach(deployment::addChannelDefinition);
+        return deployment.deploy().getId();
+    }
+
+    private void undeploy(String deploymentId) {
+        lab.node.events().deleteDeployment(deploymentId);
+    }
+
+    /** These subscriptions have one stream each, and these channels one consumer each; no others have any. */
+    private void awaitConsumers(String... subscriptions) {
+        List<String> expected = List.of(subscriptions);
+        Lab.eventually("consumers of " + expected, () -> {
+            boolean streams = SUBSCRIPTIONS.stream()
+                    .allMatch(s -> lab.server.stats(s).openStreams() == (expected.contains(s) ? 1 : 0));
+            List<String> consumed = lab.node.pubsub.consumers().stream()
+                    .map(ConsumerStatus::subscription)
+                    .map(name -> name.replace("projects/sample/subscriptions/", ""))
+                    .sorted()
+                    .toList();
+            return streams && consumed.equals(expected.stream().sorted().toList());
+        });
+    }
+
+    private void aMessageArrives(String auftragId) {
+        String instance = lab.startOrder("auftrag-ausfuehrung", auftragId);
+        lab.publish("thema", Models.completion(auftragId, 1));
+        Lab.eventually("message " + auftragId, () -> lab.tasks(instance) == 1);
+    }
+
+    @Test
+    void aChangedChannelMovesToItsNewSubscription() {
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        aMessageArrives("1");
+        deploy("k", "b-sub");
+        awaitConsumers("b-sub");
+        aMessageArrives("2");
+    }
+
+    @Test
+    void anEqualChannelDeployedAgainKeepsItsConsumer() {
+        String first = deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        String second = deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        aMessageArrives("1");
+        undeploy(second);
+        awaitConsumers("a-sub");
+        aMessageArrives("2");
+        assertThat(lab.server.stats("a-sub").streamsOpened())
+                .as("never reconnected")
+                .isEqualTo(1);
+        undeploy(first);
+        awaitConsumers();
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        aMessageArrives("3");
+    }
+
+    @Test
+    void undeployingTheOlderOfTwoEqualVersionsKeepsTheConsumer() {
+        String first = deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        deploy("k", "a-sub");
+        undeploy(first);
+        awaitConsumers("a-sub");
+        aMessageArrives("1");
+    }
+
+    @Test
+    void undeployingAChangedVersionGoesBackToTheOneBefore() {
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        String second = deploy("k", "b-sub");
+        awaitConsumers("b-sub");
+        undeploy(second);
+        awaitConsumers("a-sub");
+        aMessageArrives("1");
+    }
+
+    @Test
+    void aChannelWithSeveralSubscriptionsConsumesThemButForOneOfALaterChannel() {
+        String several = Models.channel("k", "a-sub", "{}", Lab.FIXED, "")
+                .replace("\"subscription\": \"a-sub\"", "\"subscriptions\": [\"a-sub\", \"b-sub\"]");
+        deploy(Map.of("k.channel", several));
+        awaitConsumers("a-sub", "b-sub");
+        aMessageArrives("1");
+        String later = deploy("l", "b-sub");
+        Lab.eventually(
+                "l has one of them", () -> Set.copyOf(consuming(lab.node)).equals(Set.of("k", "l")));
+        awaitConsumers("a-sub", "b-sub");
+        lab.server.failStreams("b-sub", Status.UNAVAILABLE);
+        for (int i = 0; i < 5; i++) {
+            lab.publish("thema", Models.completion("beide" + i, 1));
+        }
+        Lab.eventually("k has all of them", () -> countOfBoth("k") == 5);
+        lab.server.heal("b-sub");
+        Lab.eventually("they are no duplicates for l", () -> countOfBoth("l") == 5);
+        undeploy(later);
+        Lab.eventually("k has both again", () -> consuming(lab.node).equals(List.of("k", "k")));
+    }
+
+    private int countOfBoth(String channel) {
+        return lab.inbox
+                .rows("CHANNEL_KEY_ = '" + channel + "' and CORRELATION_KEY_ like 'beide%'")
+                .size();
+    }
+
+    /** Flowable reads the old file again at the start, and its bean may have gone: what it stored is known all the same. */
+    @Test
+    void aRedeliveryIsRecognisedWhenTheChannelThatStoredTheMessageCantBeUsedAnyMore() {
+        deploy(Map.of(
+                "vorher.channel",
+                Models.channel(
+                        "vorher", "a-sub", "{}", Lab.FIXED, ", \"eventFilterDelegateExpression\": \"${filter}\"")));
+        awaitConsumers("a-sub");
+        lab.server.loseAcks("a-sub", true);
+        lab.inbox.messageInState(lab.publish("thema", Models.completion("einmal", 1)), "WAITING");
+        deploy("nachher", "a-sub");
+        awaitConsuming(lab.node, "nachher");
+        lab.node.pubsub.stop();
+        try (Node restarted = Node.start(lab.database, Node.settings(lab.server.endpoint()))) {
+            awaitConsuming(restarted, "nachher");
+            lab.server.loseAcks("a-sub", false);
+            lab.server.redeliver("a-sub");
+            lab.server.awaitEmpty("a-sub", Duration.ofSeconds(60));
+        } finally {
+            lab.node.pubsub.start();
+        }
+        assertThat(lab.inbox.rows("CORRELATION_KEY_ = 'einmal'")).hasSize(1);
+    }
+
+    private static List<String> consuming(Node node) {
+        return node.pubsub.consumers().stream()
+                .map(consumer -> consumer.channel().toString())
+                .toList();
+    }
+
+    private void awaitConsuming(Node node, String channel) {
+        Lab.eventually(channel + " consumes alone", () -> consuming(node).equals(List.of(channel)));
+    }
+
+    /** What a renamed key leaves: Flowable keeps the old definition, and registers it at every start. */
+    @Test
+    void ofTwoChannelsOnASubscriptionTheOneDeployedLastConsumes_untilItIsUndeployed() {
+        deploy("alt", "a-sub");
+        awaitConsumers("a-sub");
+        String early = lab.publish("thema", Models.completion("früh", 1));
+        lab.inbox.messageInState(early, "WAITING");
+        String renamed;
+        try (LogLines lines = new LogLines();
+                Node second = lab.anotherNode()) {
+            renamed = deploy("neu", "projects/sample/subscriptions/a-sub");
+            awaitConsuming(lab.node, "neu");
+            second.pubsub.stop();
+            second.pubsub.start();
+            awaitConsuming(second, "neu");
+            lab.channel("anderer", "{}"); // everything is read once more
+            Lab.eventually(
+                    "both follow",
+                    () -> consuming(lab.node).size() == 2 && consuming(second).size() == 2);
+            assertThat(lines.all().stream()
+                            .filter(line -> line.startsWith("WARN") && line.contains("same subscription")))
+                    .hasSize(2) // one a node
+                    .allSatisfy(line -> assertThat(line)
+                            .contains("alt", "neu", "projects/sample/subscriptions/a-sub", "undeploy alt"));
+        }
+        String instance = lab.startOrder("auftrag-ausfuehrung", "früh");
+        lab.inbox.messageInState(early, "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        aMessageArrives("1");
+        assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'neu'")).hasSize(1);
+
+        try (Node restarted = lab.anotherNode()) {
+            lab.node.pubsub.stop();
+            Lab.eventually("neu consumes", () -> consuming(restarted).contains("neu"));
+            assertThat(consuming(restarted)).doesNotContain("alt");
+        }
+        lab.node.pubsub.start();
+        undeploy(renamed);
+        Lab.eventually("alt consumes again", () -> consuming(lab.node).contains("alt"));
+        aMessageArrives("2");
+    }
+
+    /** Stored under the old key, and the ack was lost: it moves its instance once. */
+    @Test
+    void aMessageThatComesAgainAfterARenameIsADuplicate() {
+        deploy("vorher", "a-sub");
+        awaitConsumers("a-sub");
+        lab.server.loseAcks("a-sub", true);
+        String id = lab.publish("thema", Models.completion("1", 1));
+        lab.inbox.messageInState(id, "WAITING");
+        deploy("nachher", "a-sub");
+        awaitConsuming(lab.node, "nachher");
+        lab.server.loseAcks("a-sub", false);
+        lab.server.redeliver("a-sub");
+        lab.server.awaitEmpty("a-sub", Duration.ofSeconds(60));
+        assertThat(lab.inbox.rows()).hasSize(1);
+    }
+
+    @Test
+    void ofTwoChannelsInOneDeploymentOneConsumes_onEachNodeTheSame() {
+        deploy("k", "a-sub", "l", "projects/sample/subscriptions/a-sub");
+        awaitConsumers("a-sub");
+        List<String> one = consuming(lab.node);
+        try (Node other = lab.anotherNode()) {
+            assertThat(consuming(other)).isEqualTo(one);
+        }
+        aMessageArrives("1");
+    }
+
+    /** Each tenant has the file: one subscription can't serve them all, and the app starts. */
+    @Test
+    void ofTenantsWithTheSameFileTheLastOneConsumes() {
+        String file = Models.channel("k", "a-sub", "{}", Lab.FIXED, "");
+        for (String tenant : List.of("nord", "sued")) {
+            lab.node
+                    .events()
+                    .createDeployment()
+                    .tenantId(tenant)
+                    .addChannelDefinition("k.channel", file)
+                    .deploy();
+        }
+        awaitConsuming(lab.node, "k (tenant sued)");
+        try (Node other = lab.anotherNode()) {
+            assertThat(consuming(other)).containsExactly("k (tenant sued)");
+        }
+    }
+
+    /** Flowable reads old files at each start: their properties, beans and options may have gone with the release that had them. */
+    @Test
+    void whatAnOldFileNeedsMayBeGone() {
+        System.setProperty("alt.subscription", "b-sub");
+        try {
+            deploy("eigenschaft", "${alt.subscription}");
+        } finally {
+            System.clearProperty("alt.subscription");
+        }
+        deploy(Map.of(
+                "bohne.channel",
+                Models.channel(
+                        "bohne", "c-sub", "{}", Lab.FIXED, ", \"eventFilterDelegateExpression\": \"${filter}\"")));
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub", "b-sub", "c-sub");
+        try (LogLines lines = new LogLines();
+                Node restarted = Node.start(lab.database, Node.settings(lab.server.endpoint()))) {
+            assertThat(consuming(restarted)).containsExactly("k");
+            assertThat(restarted.pubsub.unusableChannels())
+                    .containsOnlyKeys(new ChannelId("eigenschaft", ""), new ChannelId("bohne", ""));
+            assertThat(lines.all().stream().filter(line -> line.startsWith("ERROR Channel")))
+                    .hasSize(2)
+                    .anySatisfy(line -> assertThat(line).contains("eigenschaft", "alt.subscription"))
+                    .anySatisfy(line -> assertThat(line).contains("bohne", "filter"));
+        }
+    }
+
+    @Test
+    void undeployingAChannelTellsOfItsUnfinishedMessages() {
+        String deployment = deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        for (String id : List.of("1", "2")) {
+            lab.inbox.messageInState(lab.publish("thema", Models.completion("niemand" + id, 1)), "WAITING");
+        }
+        try (LogLines lines = new LogLines()) {
+            undeploy(deployment);
+            Lab.eventually("told", () -> lines.all().stream()
+                    .anyMatch(line -> line.startsWith("WARN")
+                            && line.contains("Channel k is not deployed any more")
+                            && line.contains("its 2 unfinished messages")));
+        }
+    }
+
+    @Test
+    void aSubscriptionIsTakenOverByAnotherChannelInTwoSteps() {
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        deploy("k", "b-sub");
+        awaitConsumers("b-sub");
+        deploy("l", "a-sub");
+        awaitConsumers("a-sub", "b-sub");
+    }
+
+    @Test
+    void aRefusedChannelFileChangesNothing() {
+        deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        assertThatThrownBy(() ->
+                        deploy(Map.of("k.channel", Models.channel("k", "b-sub", "{\"unbekannt\": 1}", Lab.FIXED, ""))))
+                .hasStackTraceContaining("unbekannt");
+        awaitConsumers("a-sub");
+        aMessageArrives("1");
+    }
+
+    @Test
+    void rowsOfAChannelThatNobodyKnowsAreLeftAlone_andDeliveredOnceItIsBack() {
+        String deployment = deploy("k", "a-sub");
+        awaitConsumers("a-sub");
+        String id = lab.publish("thema", Models.completion("r10", 1));
+        lab.inbox.messageInState(id, "WAITING");
+        undeploy(deployment);
+        awaitConsumers();
+        String instance = lab.startOrder("auftrag-ausfuehrung", "r10");
+        String later = lab.publish("thema", Models.completion("r10", 2));
+        Lab.eventually("a sweep has passed", () -> lab.server.stats("a-sub").backlog() == 1);
+        assertThat(lab.inbox.rows("ATTEMPTS_ > 1")).isEmpty();
+        assertThat(lab.tasks(instance)).isZero();
+        deploy("k", "a-sub");
+        lab.inbox.messageInState(id, "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        lab.inbox.messageInState(later, "WAITING");
+    }
+
+    @Test
+    void aNewChannelVersionsPolicyHoldsForMessagesAlreadyThere() {
+        deploy("k", "a-sub");
+        String id = lab.publish("thema", Models.completion("frist", 1));
+        InboxTable.Row row = lab.inbox.messageInState(id, "WAITING");
+        deploy(Map.of(
+                "k.channel", Models.channel("k", "a-sub", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}", Lab.FIXED, "")));
+        awaitConsumers("a-sub");
+        assertThat(lab.server.stats("a-sub").streamsOpened())
+                .as("never reconnected")
+                .isEqualTo(1);
+        Lab.eventually("the new policy holds", () -> {
+            lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN', ATTEMPTS_ = 0,"
+                    + " NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where STATE_ = 'WAITING' and ID_ = " + row.id());
+            return lab.inbox.rows("STATE_ = 'PARKED'").size() == 1;
+        });
+    }
+}

@@ -1,0 +1,143 @@
+package io.github.flowablepubsub.correlation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.eventregistry.api.EventConsumerInfo;
+import org.flowable.eventregistry.api.EventRegistryEvent;
+import org.flowable.eventregistry.api.EventRegistryEventConsumer;
+import org.flowable.eventregistry.api.EventRegistryProcessingInfo;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** An app's own consumers of events, registered with the event registry, hear of messages as of those of other channels. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-transaction")
+class EventConsumersTest {
+
+    private final Lab lab = Lab.start(TestDatabase.H2);
+    private final Consumer consumer = new Consumer();
+
+    /** Starts a process for each event, says that it handled {@code eigenes}, and fails once with {@code fehler}. */
+    private final class Consumer implements EventRegistryEventConsumer {
+
+        private final List<String> heard = new CopyOnWriteArrayList<>();
+
+        @Override
+        public String getConsumerKey() {
+            return "buchhaltung";
+        }
+
+        @Override
+        public EventRegistryProcessingInfo eventReceived(EventRegistryEvent event) {
+            EventInstance instance = (EventInstance) event.getEventObject();
+            String order = String.valueOf(instance.getPayloadInstances().stream()
+                    .filter(field -> field.getDefinitionName().equals("auftragId"))
+                    .findFirst()
+                    .orElseThrow()
+                    .getValue());
+            heard.add(event.getType() + " " + order);
+            lab.startOrder("notiz", order);
+            if (order.equals("fehler") && heard(event.getType(), order) == 1) {
+                throw new IllegalStateException("geheim");
+            }
+            EventRegistryProcessingInfo info = new EventRegistryProcessingInfo();
+            if (event.getType().equals("eigenes")) {
+                info.addEventConsumerInfo(new EventConsumerInfo(null, null, null, "buchhaltung"));
+            }
+            return info;
+        }
+
+        long heard(String event, String order) {
+            return heard.stream().filter((event + " " + order)::equals).count();
+        }
+    }
+
+    @BeforeAll
+    void start() {
+        EventRegistryEngineConfiguration registry = (EventRegistryEngineConfiguration) Objects.requireNonNull(lab.node
+                .engine
+                .getProcessEngineConfiguration()
+                .getEngineConfigurations()
+                .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG));
+        registry.getEventRegistry().registerEventRegistryEventConsumer(consumer);
+        lab.node.deployEvents(Map.of("f.event", Models.event("fremdes"), "o.event", Models.event("eigenes")));
+        lab.node
+                .deployProcess(Models.chain("notiz", Models.userTask("lesen")))
+                .deployProcess(Models.chain("wartend", Models.catchEvent("w", "fremdes"), Models.userTask("danach")));
+        String quick = "{\"retry\": {\"initialDelay\": \"PT0.01S\"}}";
+        lab.channel("ereignisse", quick, "{\"jsonField\": \"typ\"}")
+                .channel("direkt", "{\"ack\": \"afterCorrelation\"}", "{\"jsonField\": \"typ\"}");
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private String publish(String channel, String event, String order) {
+        return lab.publish(channel, "{\"typ\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, order));
+    }
+
+    private long notes(String order) {
+        return lab.node
+                .engine
+                .getRuntimeService()
+                .createProcessInstanceQuery()
+                .processDefinitionKey("notiz")
+                .variableValueEquals("auftragId", order)
+                .count();
+    }
+
+    @Test
+    void theyHearOfADeliveredEventOnce_andAMessageThatWaitedAgain() {
+        String instance = lab.startOrder("wartend", "1");
+        lab.inbox.messageInState(publish("ereignisse", "fremdes", "1"), "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        assertThat(consumer.heard("fremdes", "1")).isEqualTo(1);
+
+        String early = publish("ereignisse", "fremdes", "2");
+        assertThat(lab.inbox.messageInState(early, "WAITING").reason()).isEqualTo("NO_MATCH");
+        lab.startOrder("wartend", "2");
+        lab.inbox.messageInState(early, "DONE");
+        assertThat(consumer.heard("fremdes", "2")).isEqualTo(2);
+    }
+
+    @Test
+    void whatOnlyOneOfThemHandlesIsDone() {
+        assertThat(lab.inbox
+                        .messageInState(publish("ereignisse", "eigenes", "3"), "DONE")
+                        .reason())
+                .isNull();
+        lab.inbox.messageInState(publish("direkt", "eigenes", "4"), "DONE");
+        assertThat(notes("3")).isEqualTo(1);
+        assertThat(notes("4")).isEqualTo(1);
+    }
+
+    /** Its first call and what the instance did are rolled back together. */
+    @Test
+    void oneThatFailsIsCalledAgain_inTheTransactionOfTheDelivery() {
+        String instance = lab.startOrder("wartend", "fehler");
+        InboxTable.Row row = lab.inbox.messageInState(publish("ereignisse", "fremdes", "fehler"), "DONE");
+        assertThat(row.attempts()).isEqualTo(2);
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        assertThat(notes("fehler")).isEqualTo(1);
+
+        lab.inbox.messageInState(publish("ereignisse", "eigenes", "fehler"), "DONE");
+        assertThat(consumer.heard("eigenes", "fehler")).isEqualTo(2);
+        assertThat(notes("fehler")).as("one more").isEqualTo(2);
+    }
+}

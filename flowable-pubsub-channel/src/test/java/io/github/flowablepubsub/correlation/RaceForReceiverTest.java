@@ -1,0 +1,72 @@
+package io.github.flowablepubsub.correlation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Many messages compete for few receivers: whoever loses waits for the next one, and none is parked. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("rejection-is-an-outcome")
+class RaceForReceiverTest {
+
+    private static final String NO_ORDER =
+            "{\"order\": \"none\", \"retry\": {\"initialDelay\": \"PT0.1S\", \"maxDelay\": \"PT0.1S\"}}";
+
+    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of());
+
+    @BeforeAll
+    void start() {
+        lab.channel("rennen", NO_ORDER);
+        lab.node.deployProcess(Models.definitions(
+                "schleife",
+                "<startEvent id=\"s\"/>" + Models.catchEvent("warten") + "<exclusiveGateway id=\"g\"/>"
+                        + Models.flow("s", "warten") + Models.flow("warten", "g") + Models.flow("g", "warten")));
+        lab.node.deployProcess(
+                Models.chain("einmal", Models.catchEvent("warten", "auftragAbgeschlossen"), Models.userTask("danach")));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private List<String> publish(String order, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> lab.publish("rennen", Models.completion(order, i)))
+                .toList();
+    }
+
+    @Test
+    void oneInstanceTakesEveryEventInALoop() {
+        lab.startOrder("schleife", "s1");
+        publish("s1", 50).forEach(message -> lab.inbox.messageInState(message, "DONE"));
+    }
+
+    @Test
+    void asManyAreDeliveredAsThereAreInstances_theOthersWait() {
+        publish("e1", 15).forEach(message -> lab.inbox.messageInState(message, "WAITING"));
+        for (int i = 0; i < 5; i++) {
+            lab.startOrder("einmal", "e1");
+            int delivered = i + 1;
+            Lab.eventually(delivered + " delivered", () -> count("DONE") == delivered);
+        }
+        Lab.eventually("the others wait", () -> count("WAITING") == 10);
+        assertThat(lab.tasksOf("einmal")).isEqualTo(5);
+    }
+
+    private int count(String state) {
+        return lab.inbox
+                .rows("CORRELATION_KEY_ = 'e1' and STATE_ = '" + state + "'")
+                .size();
+    }
+}

@@ -1,0 +1,138 @@
+package io.github.flowablepubsub.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** A message that nobody waits for yet: it waits, and says so. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("always-somewhere")
+public class BufferingTest {
+
+    private static final String SHORT = "{\"buffer\": {\"timeToLive\": \"PT1S\"}}";
+
+    private final Lab lab = Lab.start(TestDatabase.H2);
+
+    @BeforeAll
+    public void start() {
+        lab.channel("lang", "{}").channel("kurz", SHORT);
+        lab.node.deployProcess(Models.PROCESS);
+    }
+
+    @AfterAll
+    public void stop() {
+        lab.close();
+    }
+
+    @Test
+    public void flowable4189_aMessageBeforeItsSubscriptionIsCorrelatedWhenThatCommits() {
+        String id = lab.publish("lang", Models.completion("4189", 7));
+        InboxTable.Row waiting = lab.inbox.messageInState(id, "WAITING");
+        assertThat(waiting.reason()).isEqualTo("NO_MATCH");
+        assertThat(waiting.attempts()).isEqualTo(1);
+        String instance = lab.startOrder("auftrag-ausfuehrung", "4189");
+        assertThat(lab.inbox.messageInState(id, "DONE").attempts()).isEqualTo(2);
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        assertThat(lab.inbox.count("select count(*) from FLW_PUBSUB_MATCH_KEY where INBOX_ID_ = " + waiting.id()))
+                .as("match keys are forgotten")
+                .isZero();
+    }
+
+    /** Not only after alarmAfter; of many that begin to wait at once, some and their number. */
+    @Test
+    public void aMessageThatNobodyWaitsForIsLoggedOnce_andAFloodOfThemInOneLine() {
+        try (LogLines lines = new LogLines()) {
+            String id = lab.publish("lang", Models.completion("niemand", 7));
+            Lab.eventually("logged", () -> lines.all().stream()
+                    .anyMatch(line -> line.startsWith("INFO Message waits")
+                            && line.contains("message " + id)
+                            && line.contains("event auftragAbgeschlossen")
+                            && line.contains("key niemand")));
+            for (int i = 0; i < 60; i++) {
+                lab.publish("lang", Models.completion("flut-" + i, 7));
+            }
+            Lab.eventually("summary", () -> lines.all().stream()
+                    .anyMatch(line -> line.startsWith("INFO") && line.contains("more messages began to wait")));
+            assertThat(lines.all().stream().filter(line -> line.startsWith("INFO Message waits")))
+                    .hasSizeBetween(20, 60)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    public void camunda11410And2795_anExpiredMessageIsParkedNotDropped() {
+        long before = System.nanoTime();
+        String id = lab.publish("kurz", Models.completion("11410", 1));
+        lab.inbox.messageInState(id, "WAITING");
+        InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
+        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(1));
+        assertThat(row.reason()).isEqualTo("NO_MATCH");
+        assertThat(row.error()).contains("PT1S");
+        String instance = lab.startOrder("auftrag-ausfuehrung", "11410");
+        assertThat(lab.inbox.messageInState(id, "PARKED").attempts()).isEqualTo(row.attempts());
+        assertThat(lab.tasks(instance)).as("parked means parked").isZero();
+    }
+
+    @Test
+    public void flowable12Parameters_tooManyCorrelationParametersAreRefusedInWords() {
+        StringBuilder payload = new StringBuilder();
+        StringBuilder body = new StringBuilder();
+        for (int i = 0; i < 12; i++) {
+            payload.append(i == 0 ? "" : ",")
+                    .append("{\"name\": \"p" + i + "\", \"type\": \"string\", \"correlationParameter\": true}");
+            body.append(i == 0 ? "" : ",").append("\"p" + i + "\": \"x\"");
+        }
+        lab.node.deployEvents(Map.of("v.event", "{\"key\": \"viele\", \"payload\": [" + payload + "]}"));
+        lab.channel("viele", "{}", "{\"fixedValue\": \"viele\"}");
+        InboxTable.Row row = lab.inbox.messageInState(lab.publish("viele", "{" + body + "}"), "PARKED");
+        assertThat(row.reason()).isEqualTo("UNREADABLE");
+        assertThat(row.error()).contains("12 correlation parameters", "at most 10");
+        Awaitility.await().until(() -> lab.server.unacked("viele-sub") == 0);
+    }
+
+    /** {@code policy.buffer.alarmAfter}: by a suspended receiver, too, and not by what is held back. */
+    @Test
+    public void aMessageThatWaitsForLongRaisesTheAlarmOnce_andWaitsOn() {
+        lab.channel("bald", "{\"buffer\": {\"alarmAfter\": \"PT0.2S\"}}");
+        try (LogLines lines = new LogLines()) {
+            InboxTable.Row row = alarmed("einmal", "NO_MATCH");
+            String behind = lab.publish("bald", Models.completion("einmal", 2));
+            assertThat(lab.inbox.messageInState(behind, "WAITING").reason()).isEqualTo("HELD_BACK");
+            String suspended = lab.startOrder("auftrag-ausfuehrung", "ruht");
+            lab.node.engine.getRuntimeService().suspendProcessInstanceById(suspended);
+            alarmed("ruht", "SUSPENDED");
+            lab.inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + row.id());
+            Lab.eventually(
+                    "another look",
+                    () -> lab.inbox.rows("ID_ = " + row.id()).get(0).attempts() > row.attempts());
+            assertThat(lab.inbox.rows("ALARMED_AT_ is not null and CHANNEL_KEY_ = 'bald'"))
+                    .hasSize(2);
+            assertThat(lines.all().stream().filter(line -> line.startsWith("WARN") && line.contains(row.messageId())))
+                    .singleElement()
+                    .asString()
+                    .contains("waiting since", "buffered until", "channel bald", "key einmal")
+                    .doesNotContain("4711");
+        }
+    }
+
+    private InboxTable.Row alarmed(String order, String reason) {
+        String id = lab.publish("bald", Models.completion(order, 4711));
+        String alarmed = "STATE_ = 'WAITING' and ALARMED_AT_ is not null and MESSAGE_ID_ = '" + id + "'";
+        Lab.eventually("alarm of " + id, () -> lab.inbox.rows(alarmed).size() == 1);
+        InboxTable.Row row = lab.inbox.rows(alarmed).get(0);
+        assertThat(row.reason()).isEqualTo(reason);
+        return row;
+    }
+}

@@ -1,0 +1,223 @@
+package io.github.flowablepubsub.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Ledger;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import org.apache.ibatis.datasource.pooled.PooledDataSource;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What goes beyond one lane or one channel. */
+@Tag("once") // on one Flowable line, see .ci/run
+@Tag("one-transaction")
+public class CrossChannelTest {
+
+    private static final String UNIQUE_START =
+            """
+            <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+                xmlns:flowable="http://flowable.org/bpmn" targetNamespace="test">
+              <process id="einmalig">
+                <startEvent id="start">
+                  <extensionElements>
+                    <flowable:eventType>auftragAbgeschlossen</flowable:eventType>
+                    <flowable:startEventCorrelationConfiguration>storeAsUniqueReferenceId</flowable:startEventCorrelationConfiguration>
+                  </extensionElements>
+                </startEvent>
+                <sequenceFlow sourceRef="start" targetRef="pruefen"/>
+                <userTask id="pruefen"/>
+              </process>
+            </definitions>
+            """;
+
+    private static String channel(String key) {
+        return Models.channel(key + "-sub").replace("auftragRueckmeldungen", key);
+    }
+
+    /** Whoever holds a connection while he waits for a second one never gets it here. */
+    @Test
+    public void aUniqueStartNeedsOneConnectionOnly() {
+        Database database = TestDatabase.H2.create();
+        InboxTable inbox = new InboxTable(database);
+        PooledDataSource pool = database.pool();
+        try (PubSubServer server = PubSubServer.start()) {
+            server.createTopic("rueckmeldungen");
+            server.createSubscription("eins-sub", "rueckmeldungen");
+            try (Node node = Node.start(database, Node.settings(server.endpoint()), engine -> {
+                engine.setDataSource(pool);
+                engine.setIdGenerator(new StrongUuidGenerator()); // as under Spring Boot
+            })) {
+                node.deployEvents(Map.of("e.event", Models.EVENT, "eins.channel", channel("eins")));
+                node.deployProcess(UNIQUE_START);
+                pool.setPoolMaximumActiveConnections(1);
+                for (int i = 0; i < 10; i++) {
+                    server.publish(
+                            "rueckmeldungen", ByteString.copyFromUtf8(Models.completion("u" + i % 5, i)), Map.of(), "");
+                }
+                await().atMost(Duration.ofSeconds(15))
+                        .until(() -> inbox.rows("STATE_ = 'DONE'").size() == 10);
+                assertThat(inbox.rows("REASON_ = 'UNIQUE_INSTANCE_EXISTS'")).hasSize(5);
+                assertThat(inbox.rows("REASON_ is null and ATTEMPTS_ = 1")).hasSize(5);
+            }
+        }
+    }
+
+    /** Each step waits for the other one, so that neither transaction sees the other's end: the instance would never end. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRES", "MARIADB"})
+    public void twoMessagesThatEndTheLastBranchesAtOnceEndTheInstance(TestDatabase kind) {
+        CountDownLatch both = new CountDownLatch(2);
+        JavaDelegate meet = execution -> {
+            both.countDown();
+            var unused = Uninterruptibles.awaitUninterruptibly(both, Duration.ofSeconds(20));
+        };
+        try (Lab lab = Lab.start(kind, Map.of("treffen", meet))) {
+            lab.node.deployEvents(Map.of("b.event", Models.event("begonnen"), "f.event", Models.event("fertig")));
+            lab.node.deployProcess(Models.definitions(
+                    "zweige",
+                    "<startEvent id='start'/><parallelGateway id='teilen'/>" + Models.flow("start", "teilen")
+                            + Models.catchEvent("x", "begonnen") + Models.catchEvent("y", "fertig")
+                            + Models.flow("teilen", "x") + Models.flow("teilen", "y")
+                            + Models.service("sx", "treffen") + Models.service("sy", "treffen")
+                            + Models.flow("x", "sx") + Models.flow("y", "sy")));
+            lab.channel("eins", "{}", "{\"fixedValue\": \"begonnen\"}")
+                    .channel("zwei", "{}", "{\"fixedValue\": \"fertig\"}");
+            lab.startOrder("zweige", "z1");
+            lab.publish("eins", Models.completion("z1", 1));
+            lab.publish("zwei", Models.completion("z1", 1));
+            Lab.eventually("delivered", () -> lab.inbox.rows("STATE_ = 'DONE'").size() == 2);
+            assertThat(lab.database.count("ACT_RU_EXECUTION", "1 = 1")).isZero();
+        }
+    }
+
+    /** Five messages want to start the same instance, and four threads deliver. */
+    @Test
+    public void aSlowUniqueStartHoldsUpNoOtherOrder() throws InterruptedException {
+        Ledger ledger = new Ledger();
+        String start =
+                """
+                <startEvent id="start"><extensionElements>
+                  <flowable:eventType>beginn</flowable:eventType>
+                  <flowable:startEventCorrelationConfiguration>storeAsUniqueReferenceId</flowable:startEventCorrelationConfiguration>
+                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
+                </extensionElements></startEvent>
+                """;
+        try (Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("buch", ledger))) {
+            lab.node.deployEvents(Map.of("beginn.event", Models.event("beginn")));
+            lab.node.deployProcess(Models.definitions(
+                    "einmalig",
+                    start
+                            + Models.service("tun", "buch")
+                            + Models.userTask("danach")
+                            + Models.flow("start", "tun")
+                            + Models.flow("tun", "danach")));
+            lab.node.deployProcess(Models.PROCESS);
+            lab.channel("beginne", "{\"order\": \"none\"}", "{\"fixedValue\": \"beginn\"}")
+                    .channel("andere", "{}");
+            lab.startOrder("auftrag-ausfuehrung", "w1");
+            for (int i = 0; i < 5; i++) {
+                lab.publish("beginne", "{\"auftragId\": \"langsam\"}");
+            }
+            ledger.begun.await();
+            await().pollDelay(Duration.ofSeconds(1)).until(() -> true); // the other threads have taken the others
+            String other = lab.publish("andere", Models.completion("w1", 1));
+            await().atMost(Duration.ofSeconds(10)) // the slow start gives up after 20
+                    .until(() -> lab.inbox.messageInState(other, "DONE") != null);
+            assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'beginne' and STATE_ = 'DONE'"))
+                    .isEmpty();
+            ledger.open.countDown();
+            Lab.eventually("started", () -> lab.inbox.rows("STATE_ = 'DONE'").size() == 6);
+            assertThat(ledger.of("langsam")).hasSize(1);
+        }
+    }
+
+    /** Two nodes on one subscription, which is delivered to both, again and again. */
+    @Test
+    public void connectors2846_oneInstanceAlthoughTwoNodesBringTheStart() {
+        Database database = TestDatabase.POSTGRES.create();
+        InboxTable inbox = new InboxTable(database);
+        try (PubSubServer server = PubSubServer.start()) {
+            server.createTopic("rueckmeldungen");
+            server.createSubscription("eins-sub", "rueckmeldungen");
+            server.createSubscription("zwei-sub", "rueckmeldungen");
+            try (Node node = Node.start(database, Node.settings(server.endpoint()));
+                    Node other = Node.start(database, Node.settings(server.endpoint()))) {
+                node.deployEvents(Map.of(
+                        "e.event", Models.EVENT, "eins.channel", channel("eins"), "zwei.channel", channel("zwei")));
+                node.deployProcess(UNIQUE_START);
+                await().until(() -> node.pubsub.consumers().size() == 2
+                        && server.stats("eins-sub").openStreams() >= 1);
+                other.pubsub.stop();
+                other.pubsub.start(); // knows of the deployment at once
+                await().until(() -> server.stats("eins-sub").openStreams() == 2
+                        && server.stats("zwei-sub").openStreams() == 2);
+                for (int i = 0; i < 40; i++) {
+                    server.publish(
+                            "rueckmeldungen", ByteString.copyFromUtf8(Models.completion("u" + i, i)), Map.of(), "");
+                }
+                server.redeliver("eins-sub");
+                await().atMost(Duration.ofSeconds(60))
+                        .until(() -> inbox.rows("STATE_ = 'DONE'").size() == 80);
+                await().atMost(Duration.ofSeconds(60)).until(() -> {
+                    server.redeliver("eins-sub");
+                    return other.pubsub.consumers().stream()
+                            .anyMatch(consumer -> consumer.stored() + consumer.duplicates() > 0);
+                });
+                server.awaitEmpty("eins-sub", Duration.ofSeconds(60));
+                assertThat(inbox.rows()).hasSize(80);
+                assertThat(inbox.rows("REASON_ = 'UNIQUE_INSTANCE_EXISTS'")).hasSize(40);
+                assertThat(node.engine.getTaskService().createTaskQuery().count())
+                        .isEqualTo(40);
+            }
+        }
+    }
+
+    @Test
+    public void aLongQueueOfHeldBackMessagesHidesNoOtherExpiry() {
+        Database database = TestDatabase.H2.create();
+        InboxTable inbox = new InboxTable(database);
+        try (PubSubServer server = PubSubServer.start()) {
+            server.createTopic("rueckmeldungen");
+            server.createSubscription("abgeschlossen-sub", "rueckmeldungen");
+            try (Node node = Node.start(database, Node.settings(server.endpoint()))) {
+                node.deployEvents(Map.of(
+                        "e.event",
+                        Models.EVENT,
+                        "c.channel",
+                        Models.channel("abgeschlossen-sub", "{\"buffer\": {\"timeToLive\": \"PT4S\"}}")));
+                for (int i = 0; i < 450; i++) {
+                    server.publish(
+                            "rueckmeldungen", ByteString.copyFromUtf8(Models.completion("lang", i)), Map.of(), "");
+                }
+                await().until(() -> inbox.rows("REASON_ = 'HELD_BACK'").size() == 449);
+                String other = server.publish(
+                        "rueckmeldungen", ByteString.copyFromUtf8(Models.completion("andere", 1)), Map.of(), "");
+                inbox.messageInState(other, "WAITING");
+                InboxTable.Row parked = inbox.messageInState(other, "PARKED");
+                assertThat(parked.reason()).isEqualTo("NO_MATCH");
+                assertThat(inbox.rows("REASON_ = 'HELD_BACK'"))
+                        .as("the queue is long yet")
+                        .hasSizeGreaterThan(100);
+                assertThat(inbox.rows(
+                                "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK' and NEXT_ATTEMPT_ < CURRENT_TIMESTAMP"))
+                        .isEmpty();
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.lab.Models;
+import java.util.List;
+
+/** A process of blocks in sequence. Each receiver is followed by a step that records which message triggered it. */
+record GeneratedModel(List<Block> blocks) {
+    enum Shape {
+        CATCH,
+        INTERRUPTING_BOUNDARY,
+        NON_INTERRUPTING_BOUNDARY,
+        EVENT_GATEWAY,
+        INTERRUPTING_EVENT_SUB_PROCESS,
+        NON_INTERRUPTING_EVENT_SUB_PROCESS,
+        LOOP,
+        PARALLEL,
+        CALL_ACTIVITY
+    }
+
+    record Block(Shape shape, String first, String second) {}
+
+    /** The process that a call activity starts: it waits for one event. */
+    static String called(String event) {
+        return Models.chain("called-" + event, Bpmn.catching("wait", event), Models.service("inCalled", "trace"));
+    }
+
+    String xml(String key) {
+        StringBuilder xml = new StringBuilder("<startEvent id=\"start\"/>");
+        String previous = "start";
+        for (int i = 0; i < blocks.size(); i++) {
+            String elements = "<manualTask id=\"#in\"/><manualTask id=\"#out\"/>" + Bpmn.path(previous, "#in")
+                    + elements(blocks.get(i));
+            xml.append(elements.replace("#", "b" + i));
+            previous = "b" + i + "out";
+        }
+        return Models.definitions(key, xml + Models.userTask("finished") + Bpmn.path(previous, "finished"));
+    }
+
+    /** Elements between {@code #in} and {@code #out}; # stands for the block's id. */
+    private static String elements(Block block) {
+        String first = Bpmn.catching("#a", block.first) + traced("#a");
+        String both = first
+                + Bpmn.catching("#b", block.second)
+                + traced("#b")
+                + Bpmn.path("#in", "#fork", "#a")
+                + Bpmn.path("#fork", "#b");
+        String straight = Bpmn.path("#in", "#a") + Bpmn.path("#aTaken", "#out");
+        String task = Bpmn.receive("#a", block.first) + traced("#a") + straight;
+        String gateway = "<eventBasedGateway id=\"#fork\"/>" + both + Bpmn.path("#aTaken", "#out");
+        String interruption =
+                Bpmn.boundary("#b", "#a", true, block.second) + traced("#b") + Bpmn.path("#bTaken", "#out");
+        return switch (block.shape) {
+            case CATCH -> first + straight;
+            case INTERRUPTING_BOUNDARY -> task + interruption;
+            case NON_INTERRUPTING_BOUNDARY -> task + Bpmn.boundary("#b", "#a", false, block.second) + traced("#b");
+            case EVENT_GATEWAY -> gateway + Bpmn.path("#bTaken", "#out");
+            case LOOP -> gateway + Bpmn.path("#bTaken", "#in");
+            case PARALLEL ->
+                "<parallelGateway id=\"#fork\"/><parallelGateway id=\"#join\"/>" + both
+                        + Bpmn.path("#aTaken", "#join", "#out") + Bpmn.path("#bTaken", "#join");
+            case INTERRUPTING_EVENT_SUB_PROCESS -> withEventSubProcess(first, block.second, true);
+            case NON_INTERRUPTING_EVENT_SUB_PROCESS -> withEventSubProcess(first, block.second, false);
+            case CALL_ACTIVITY ->
+                "<callActivity id=\"#a\" calledElement=\"called-%s\" flowable:inheritVariables=\"true\"/>"
+                                .formatted(block.first)
+                        + traced("#a")
+                        + straight
+                        + interruption;
+        };
+    }
+
+    private static String withEventSubProcess(String main, String event, boolean interrupting) {
+        return "<subProcess id=\"#scope\"><startEvent id=\"#start\"/><endEvent id=\"#end\"/>" + main
+                + Bpmn.path("#start", "#a") + Bpmn.path("#aTaken", "#end")
+                + "<subProcess id=\"#handler\" triggeredByEvent=\"true\"><endEvent id=\"#handled\"/>"
+                + "<startEvent id=\"#b\" isInterrupting=\"%s\">%s</startEvent>"
+                        .formatted(interrupting, Bpmn.eventOf(event))
+                + traced("#b") + Bpmn.path("#bTaken", "#handled") + "</subProcess></subProcess>"
+                + Bpmn.path("#in", "#scope", "#out");
+    }
+
+    private static String traced(String receiver) {
+        return Models.service(receiver + "Taken", "trace") + Bpmn.path(receiver, receiver + "Taken");
+    }
+}

@@ -1,0 +1,143 @@
+package io.github.flowablepubsub.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.api.InboundEventFilter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One message for which alone something fails that looks as if the database were away: nobody waits for it, and it is seen.
+ * MariaDB has its default {@code max_allowed_packet} of 16 MB; it ends the connection of whoever sends more.
+ */
+@Tag("nothing-stops-the-rest")
+public class HarmfulMessageTest {
+
+    /** Near to the most that Pub/Sub takes. */
+    private static final int LARGE = 9_900_000;
+
+    private static final int VARIABLE = 20_000_000;
+
+    private final JavaDelegate inflate = execution -> execution.setVariable("alles", "x".repeat(VARIABLE));
+
+    private final InboundEventFilter<Object> filter = (event, message) -> {
+        Object trouble = message.getHeaders().get("stoerung");
+        if ("datenbank".equals(trouble)) {
+            throw new FlowableException("Kundendatenbank", new SQLException("connection refused", "08001"));
+        } else if (trouble != null) {
+            throw new IllegalStateException("kann nicht");
+        }
+        return true;
+    };
+
+    private Lab start(TestDatabase kind) {
+        // What waits for the database waits for longer than this test.
+        Lab lab = Lab.start(
+                kind.create(),
+                Map.of("aufblasen", inflate, "filter", filter),
+                settings -> settings.setDatabasePatience(Duration.ofMinutes(10)));
+        lab.node.deployEvents(Map.of("b.event", Models.event("begonnen"), "f.event", Models.event("fertig")));
+        return lab;
+    }
+
+    private static String body(String event, String order, String text) {
+        return "{\"typ\": \"%s\", \"auftragId\": \"%s\", \"text\": \"%s\"}".formatted(event, order, text);
+    }
+
+    @Test
+    public void aBodyThatTheDatabaseCantTakeStaysInPubSub() {
+        try (Lab lab = start(TestDatabase.MARIADB);
+                LogLines log = new LogLines()) {
+            lab.channel("gross", "{}", "{\"jsonField\": \"typ\"}");
+            String text = lab.publish("gross", body("fertig", "a", "'".repeat(LARGE)));
+            lab.publish("gross", ByteString.copyFrom(new byte[LARGE]), Map.of());
+            List<String> small = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                small.add(lab.publish("gross", body("fertig", i % 2 == 0 ? "a" : "b" + i, "")));
+            }
+            for (String id : small) {
+                Lab.eventually(
+                        "stored: " + id,
+                        () -> !lab.inbox.rows("MESSAGE_ID_ = '" + id + "'").isEmpty());
+            }
+            Lab.eventually("come again", () -> lab.server.stats("gross-sub").nacks() >= 8);
+            assertThat(lab.server.unacked("gross-sub")).isEqualTo(2);
+            assertThat(log.all().stream().filter(line -> line.startsWith("ERROR")))
+                    .singleElement()
+                    .asString()
+                    .contains("max_allowed_packet", text, "channel gross");
+        }
+    }
+
+    @Test
+    public void aVariableThatTheDatabaseCantTakeIsTheProcesssFault() {
+        try (Lab lab = start(TestDatabase.MARIADB)) {
+            lab.channel(
+                    "gross",
+                    "{\"retry\": {\"initialDelay\": \"PT0.05S\", \"maxDelay\": \"PT0.2S\", \"giveUpAfter\": \"PT1S\"}}",
+                    "{\"jsonField\": \"typ\"}");
+            lab.node.deployProcess(Models.chain(
+                    "aufblasen",
+                    Models.catchEvent("warten", "begonnen"),
+                    Models.service("tun", "aufblasen"),
+                    Models.userTask("danach")));
+            lab.node.deployProcess(
+                    Models.chain("ende", Models.catchEvent("warten", "fertig"), Models.userTask("danach")));
+            lab.startOrder("aufblasen", "a");
+            lab.startOrder("ende", "a");
+            String first = lab.publish("gross", body("begonnen", "a", ""));
+            String second = lab.publish("gross", body("fertig", "a", ""));
+            InboxTable.Row parked = lab.inbox.messageInState(first, "PARKED");
+            assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
+            assertThat(parked.error()).contains("max_allowed_packet");
+            lab.inbox.messageInState(second, "DONE");
+        }
+    }
+
+    /** The database of the filter is not the engine's. */
+    @Test
+    public void aFilterThatFailsForOneMessageHoldsUpNoOther() {
+        try (Lab lab = start(TestDatabase.H2)) {
+            lab.server.createTopic("filter");
+            lab.server.createSubscription("filter-sub", "filter");
+            lab.node.deployEvents(Map.of(
+                    "filter.channel",
+                    Models.channel(
+                            "filter",
+                            "filter-sub",
+                            "{\"deduplication\": {\"key\": \"attribute:flowable-event-id\"}}",
+                            "{\"jsonField\": \"typ\"}",
+                            ", \"eventFilterDelegateExpression\": \"${filter}\"")));
+            lab.node.deployProcess(
+                    Models.chain("ende", Models.catchEvent("warten", "fertig"), Models.userTask("danach")));
+            lab.startOrder("ende", "a");
+            ByteString body = ByteString.copyFromUtf8(body("fertig", "a", ""));
+            Map<String, String> event = Map.of("stoerung", "datenbank", "flowable-event-id", "7");
+            String database = lab.publish("filter", body, event);
+            lab.publish("filter", body, event);
+            String other = lab.publish("filter", body, Map.of("stoerung", "sonst"));
+            String good = lab.publish("filter", body, Map.of());
+            lab.inbox.messageInState(good, "DONE");
+            assertThat(lab.inbox.messageInState(other, "PARKED").reason()).isEqualTo("UNREADABLE");
+            Lab.eventually("it is seen", () -> lab.inbox.rows("MESSAGE_ID_ = '" + database + "'").stream()
+                    .anyMatch(row -> "INFRASTRUCTURE_FAILED".equals(row.reason())));
+            Lab.eventually(
+                    "its copy is known, though neither can be read",
+                    () -> lab.database.count("FLW_PUBSUB_INBOX", "DUPLICATES_ = 1") == 1);
+            assertThat(lab.inbox.rows()).hasSize(3);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once")
+class OldestFirstPostgresTest extends OldestFirstContract {
+    OldestFirstPostgresTest() {
+        super(TestDatabase.POSTGRES);
+    }
+}

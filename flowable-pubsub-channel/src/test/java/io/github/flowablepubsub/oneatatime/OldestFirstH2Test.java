@@ -1,9 +1,0 @@
-package io.github.flowablepubsub.oneatatime;
-
-import io.github.flowablepubsub.testdb.TestDatabase;
-
-class OldestFirstH2Test extends OldestFirstContract {
-    OldestFirstH2Test() {
-        super(TestDatabase.H2);
-    }
-}

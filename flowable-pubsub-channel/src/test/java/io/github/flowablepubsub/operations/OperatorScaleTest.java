@@ -1,0 +1,69 @@
+package io.github.flowablepubsub.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.flowable.eventregistry.api.InboundEventFilter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An operator who has thousands of parked messages tried again; what looking at them costs, {@code PlanContract} counts. */
+@Tag("once") // on one Flowable line, see .ci/run
+@Tag("flat-cost")
+class OperatorScaleTest {
+
+    private static final int MANY = 2_000;
+
+    private static final String PARKED =
+            """
+            insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
+                STATE_, REASON_, ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_)
+            select 'viele', 'm' || n, 'h' || n, null, 'v' || n, 'v' || n, 'PARKED', 'NO_MATCH', 1,
+                CURRENT_TIMESTAMP, '{"auftragId": "v' || n || '"}', '{"alt": "ja"}', CURRENT_TIMESTAMP, CURRENT_TIMESTAMP
+            from generate_series(1, %d) n
+            """;
+
+    private static final String LANES =
+            "insert into FLW_PUBSUB_LANE (CHANNEL_KEY_, ORDER_KEY_) select 'viele', 'v' || n from generate_series(1, %d) n";
+
+    /** They have no event key, so the channel's filter is asked, and drops each: deliveries are not measured. */
+    @Test
+    void retryingAllHoldsNoNewMessageBack() {
+        InboundEventFilter<Object> onlyNew = (key, event) -> !event.getHeaders().containsKey("alt");
+        try (Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("nurNeue", onlyNew))) {
+            lab.node.deployProcess(Models.PROCESS);
+            lab.server.createTopic("viele");
+            lab.server.createSubscription("viele-sub", "viele");
+            lab.node.deployEvents(Map.of(
+                    "viele.channel",
+                    Models.channel(
+                            "viele",
+                            "viele-sub",
+                            "{\"parking\": {\"deadLetterJob\": false}}",
+                            Lab.FIXED,
+                            ", \"eventFilterDelegateExpression\": \"${nurNeue}\"")));
+            lab.inbox.sql(PARKED.formatted(MANY));
+            lab.inbox.sql(LANES.formatted(MANY));
+            PubSubInboxService service = lab.node.pubsub.inbox();
+            InboxFilter filter = InboxFilter.PARKED.withChannel("viele");
+            String instance = lab.startOrder("auftrag-ausfuehrung", "neu");
+            CompletableFuture<InboxBulk> all = CompletableFuture.supplyAsync(() -> service.retryAll(filter, "erika"));
+            Lab.eventually("some are looked at", () -> lab.database.rows("DISCARDED") > MANY / 10);
+            String fresh = lab.publish("viele", Models.completion("neu", 1));
+            lab.inbox.messageInState(fresh, "DONE");
+            assertThat(lab.database.rows("PARKED"))
+                    .as("delivered before the last is opened")
+                    .isPositive();
+            assertThat(lab.tasks(instance)).isEqualTo(1);
+            InboxBulk done = all.orTimeout(120, TimeUnit.SECONDS).join();
+            assertThat(done.done()).isEqualTo(MANY);
+            Lab.eventually("all are looked at", () -> lab.database.rows("DISCARDED") == MANY);
+        }
+    }
+}

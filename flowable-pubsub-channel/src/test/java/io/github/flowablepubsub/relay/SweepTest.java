@@ -1,0 +1,96 @@
+package io.github.flowablepubsub.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Messages that only a look at the table finds: stored by another node, repaired or changed by SQL. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-at-a-time")
+class SweepTest {
+
+    private final Lab lab = Lab.start(TestDatabase.H2);
+
+    @BeforeAll
+    void start() {
+        lab.node.deployProcess(Models.PROCESS);
+        lab.channel("viele", "{}");
+        lab.channel("hand", "{}");
+        lab.channel("ruht", "{}");
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    /** So many messages of each of so many keys, as another node stores them. */
+    private void store(String channel, String name, int keys, int messages) {
+        store(channel, name, keys, messages, "'OPEN', CURRENT_TIMESTAMP");
+    }
+
+    private void store(String channel, String name, int keys, int messages, String stateAndNextAttempt) {
+        String key = "'" + name + "' || mod(n.X, " + keys + ")";
+        assertThat(lab.inbox.sql("insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_,"
+                        + " CORRELATION_KEY_, ORDER_KEY_, STATE_, NEXT_ATTEMPT_, PAYLOAD_, ATTRIBUTES_, PUBLISHED_AT_,"
+                        + " RECEIVED_AT_) select '" + channel + "', '" + name
+                        + "-' || n.X, 'h', 'auftragAbgeschlossen', "
+                        + key + ", " + key + ", " + stateAndNextAttempt + ", '{\"auftragId\": \"' || " + key
+                        + " || '\"}', '{}', dateadd(second, n.X, CURRENT_TIMESTAMP), CURRENT_TIMESTAMP"
+                        + " from system_range(1, " + keys * messages + ") n"))
+                .isEqualTo(keys * messages);
+    }
+
+    /** The due messages behind the failing ones fill every page. */
+    @Test
+    void keysWhoseFirstMessageBacksOffDoNotHideTheOthers() {
+        int keys = 30;
+        lab.inbox.sql(
+                "insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, ORDER_KEY_, STATE_, ATTEMPTS_,"
+                        + " NEXT_ATTEMPT_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) select 'viele', 'erste-' || n.X, 'h',"
+                        + " 'gesperrt' || mod(n.X, " + keys + "), 'OPEN', 1, dateadd(hour, 1, CURRENT_TIMESTAMP), '{}',"
+                        + " dateadd(day, -1, CURRENT_TIMESTAMP), CURRENT_TIMESTAMP from system_range(1, " + keys
+                        + ") n");
+        store("viele", "gesperrt", keys, 40);
+        String instance = lab.startOrder("auftrag-ausfuehrung", "zuletzt0");
+        store("viele", "zuletzt", 1, 1);
+        lab.inbox.messageInState("zuletzt-1", "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        assertThat(lab.inbox.rows("ORDER_KEY_ like 'gesperrt%' and STATE_ <> 'OPEN'"))
+                .isEmpty();
+    }
+
+    /** The time until then does not fit into a {@code long} of nanoseconds. */
+    @Test
+    void whatSomebodyPutOnHoldForEverStopsNobodyElse() {
+        int moreThanThreads = 8;
+        store("ruht", "fuer-immer", moreThanThreads, 1, "'OPEN', TIMESTAMP '9999-12-31 00:00:00'");
+        lab.inbox.sql(
+                "update FLW_PUBSUB_INBOX set PUBLISHED_AT_ = dateadd(day, -1, PUBLISHED_AT_) where CHANNEL_KEY_ = 'ruht'");
+        for (int i = 0; i < moreThanThreads; i++) {
+            lab.inbox.messageInState(lab.publish("ruht", Models.completion("fuer-immer" + i, 1)), "OPEN");
+        }
+        String instance = lab.startOrder("auftrag-ausfuehrung", "weiter");
+        lab.inbox.messageInState(lab.publish("ruht", Models.completion("weiter", 1)), "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+        assertThat(lab.node.pubsub.isRelayRunning()).isTrue();
+    }
+
+    @Test
+    void whatSomebodyChangedByHandIsLookedAt() {
+        lab.startOrder("auftrag-ausfuehrung", "ohne-zeit0");
+        store("hand", "ohne-zeit", 1, 1, "'OPEN', null");
+        lab.inbox.messageInState("ohne-zeit-1", "DONE");
+
+        lab.startOrder("auftrag-ausfuehrung", "ohne-grund0");
+        store("hand", "ohne-grund", 1, 1, "'WAITING', null");
+        lab.inbox.messageInState("ohne-grund-1", "DONE");
+    }
+}

@@ -1,0 +1,95 @@
+package io.github.flowablepubsub.subscriber;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.File;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Without Google's BOM an app's protobuf can be older than the client library's generated code, which then can't be loaded. */
+@Tag("once") // on one Flowable line, see .ci/run
+@Tag("nothing-stops-the-rest")
+class OldProtobufTest {
+
+    /** The class path of these tests with protobuf as it was before 4.26: without the class that generated code asks first. */
+    private static final class OldApp extends URLClassLoader {
+
+        OldApp() {
+            super(
+                    Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                            .map(OldApp::url)
+                            .toArray(URL[]::new),
+                    ClassLoader.getPlatformClassLoader());
+        }
+
+        private static URL url(String path) {
+            try {
+                return new File(path).toURI().toURL();
+            } catch (MalformedURLException e) {
+                throw new IllegalArgumentException(e);
+            }
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.startsWith("com.google.protobuf.RuntimeVersion")) {
+                throw new ClassNotFoundException(name);
+            }
+            return super.findClass(name);
+        }
+    }
+
+    /** What two channels say, one after the other. */
+    static final class TwoChannels implements Callable<List<String>> {
+
+        @Override
+        public List<String> call() {
+            try (Node node = Node.start(TestDatabase.H2.create(), Node.settings("127.0.0.1:1"))) {
+                node.deployEvents(Map.of("e.event", Models.EVENT, "a.channel", channel("a")));
+                Lab.eventually("the first fails", () -> down(node).size() == 1);
+                node.deployEvents(Map.of("b.channel", channel("b")));
+                Lab.eventually("the second fails", () -> down(node).size() == 2);
+                return down(node);
+            }
+        }
+
+        private static String channel(String key) {
+            return Models.channel(key, key + "-sub", "{}", Lab.FIXED, "");
+        }
+
+        private static List<String> down(Node node) {
+            return node.pubsub.consumers().stream()
+                    .filter(status -> !status.isUp())
+                    .map(ConsumerStatus::error)
+                    .map(String::valueOf)
+                    .toList();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // of the other class loader's class only what the JDK knows
+    void eachChannelShowsTheRootCauseAndRecommendsTheBom() throws Exception {
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        try (OldApp app = new OldApp()) {
+            Thread.currentThread().setContextClassLoader(app);
+            var constructor = app.loadClass(TwoChannels.class.getName()).getDeclaredConstructor();
+            constructor.setAccessible(true);
+            assertThat(((Callable<List<String>>) constructor.newInstance()).call())
+                    .hasSize(2)
+                    .allSatisfy(error -> assertThat(error).contains("protobuf", "RuntimeVersion", "libraries-bom"));
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.github.flowablepubsub.subscriber;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.lab.FragileSource;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** {@code flowable.pubsub.subscriber.max-silence}: a stream that delivers nothing for so long is replaced. */
+@Tag("once")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("seen")
+class SilenceTest {
+
+    private static final String SUB = "c-sub";
+    private static final Duration LIMIT = Duration.ofSeconds(1);
+
+    private final Database database = TestDatabase.H2.create();
+    private final FragileSource fragile = new FragileSource(database.pool());
+    private final PubSubServer server = PubSubServer.start();
+    private final Node node = Node.start(
+            database,
+            Node.settings(server.endpoint()).setMaxSilence(LIMIT),
+            engine -> engine.setDataSource(fragile.source()));
+
+    private int published;
+
+    SilenceTest() {
+        server.createTopic("rueckmeldungen");
+        server.createSubscription(SUB, "rueckmeldungen");
+        node.deployEvents(Map.of("e.event", Models.EVENT, "c.channel", Models.channel(SUB)));
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+        server.close();
+    }
+
+    private void publish() {
+        published++;
+        server.publish("rueckmeldungen", Models.completion("A-" + published, published), Map.of());
+    }
+
+    private void stored() {
+        Lab.eventually("all stored", () -> new InboxTable(database).rows().size() == published);
+    }
+
+    private ConsumerStatus status() {
+        return node.pubsub.consumers().get(0);
+    }
+
+    private long streams() {
+        return server.stats(SUB).streamsOpened();
+    }
+
+    @Test
+    void googleCloudJava4205_aStreamThatDeliversNothingIsReplaced() {
+        publish();
+        stored();
+        server.muteStreams(SUB);
+        publish();
+        stored();
+        assertThat(status().state()).isEqualTo(ConsumerStatus.State.RUNNING);
+    }
+
+    @Test
+    void aSubscriptionThatHasNothingGetsNewStreamsAndIsWell() {
+        publish();
+        stored();
+        long before = streams();
+        Lab.eventually("replaced twice", () -> streams() >= before + 2);
+        publish();
+        stored();
+        assertThat(status().error()).isNull();
+        assertThat(server.stats(SUB).nacks()).isZero();
+        Lab.eventually("the old ones are closed", () -> server.stats(SUB).openStreams() == 1);
+    }
+
+    @Test
+    void withMessagesInHandItIsNotSilent() {
+        fragile.refuse(FragileSource::storesMessages, new SQLException("gone", "08006"));
+        publish();
+        Lab.eventually("in hand", () -> fragile.refusals.get() > 0);
+        long before = streams();
+        // More than two looks: with nothing in hand, or with a wrong count of it, each would replace the stream.
+        await().during(Duration.ofSeconds(5)).atMost(Duration.ofSeconds(30)).until(() -> streams() == before);
+        fragile.heal();
+        stored();
+        Lab.eventually("replaced again", () -> streams() > before);
+    }
+}
