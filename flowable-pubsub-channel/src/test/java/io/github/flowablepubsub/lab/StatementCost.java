@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.lab;
 
-import io.github.flowablepubsub.inbox.InboxBench;
+import io.github.flowablepubsub.store.InboxBench;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxBench;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.RowChange;
@@ -12,6 +11,7 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
+import io.github.flowablepubsub.store.InboxBench;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
-import io.github.flowablepubsub.inbox.InboxBench;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.Lab;

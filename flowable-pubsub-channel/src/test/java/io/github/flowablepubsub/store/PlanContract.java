@@ -3,9 +3,7 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DueContract;
 import io.github.flowablepubsub.inbox.EngineMapper;
-import io.github.flowablepubsub.inbox.InboxBench;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;

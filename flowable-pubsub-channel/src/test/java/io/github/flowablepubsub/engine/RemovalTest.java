@@ -1,0 +1,182 @@
+package io.github.flowablepubsub.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
+import org.flowable.eventregistry.api.ChannelDefinition;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The plugin can leave an app: switched off, and without its jar, as {@code docs/install-and-remove.md} says. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RemovalTest {
+
+    private final PubSubServer server = PubSubServer.start();
+
+    @AfterAll
+    void stop() {
+        server.close();
+    }
+
+    private static String snippet(String marker) throws IOException {
+        Matcher matcher = Pattern.compile(
+                        "<!-- " + Pattern.quote(marker) + " -->\n```\\w+\n(.*?)\n```\n", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs/install-and-remove.md")));
+        assertThat(matcher.find()).as(marker).isTrue();
+        return matcher.group(1);
+    }
+
+    private static void run(Database database, String statements) {
+        List.of(statements.split(";")).forEach(database::update);
+    }
+
+    /** As it is when the service loader finds no plugin. */
+    private static ProcessEngine withoutJar(Database database) {
+        return engine(database, configuration -> configuration.setEnableConfiguratorServiceLoader(false));
+    }
+
+    private static ProcessEngine switchedOff(Database database) {
+        return engine(database, configuration -> configuration.addConfigurator(PubSubEngineConfigurator.disabled()));
+    }
+
+    private static ProcessEngine engine(Database database, Consumer<ProcessEngineConfigurationImpl> more) {
+        ProcessEngineConfigurationImpl configuration = new StandaloneProcessEngineConfiguration();
+        database.configure(configuration);
+        configuration.setDatabaseSchemaUpdate("true");
+        configuration.setAsyncExecutorActivate(true);
+        configuration.setEngineName("node" + System.nanoTime());
+        more.accept(configuration);
+        return configuration.buildProcessEngine();
+    }
+
+    private static EventRepositoryService events(ProcessEngine engine) {
+        Object registry = engine.getProcessEngineConfiguration()
+                .getEngineConfigurations()
+                .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
+        return ((EventRegistryEngineConfiguration) Objects.requireNonNull(registry)).getEventRepositoryService();
+    }
+
+    /** A node that has used the plugin: two channels and an event in one deployment, one message parked. Closed. */
+    private void used(Database database, String name) {
+        server.createTopic(name);
+        server.createTopic(name + "-andere");
+        server.createSubscription(name + "-sub", name);
+        server.createSubscription(name + "-andere-sub", name + "-andere");
+        try (Node node = Node.start(database, Node.settings(server.endpoint()))) {
+            node.deployEvents(Map.of(
+                    "e.event",
+                    Models.EVENT,
+                    "c.channel",
+                    Models.channel(name + "-sub"),
+                    "a.channel",
+                    "{\"key\": \"ausgang\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"t\"}",
+                    "d.channel",
+                    Models.channel("anderer", name + "-andere-sub", "{}", Lab.FIXED, "")));
+            new InboxTable(database).messageInState(server.publish(name, "kaputt", Map.of()), "PARKED");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRES", "MARIADB"})
+    void theStatementsUndeployItsChannels_andLeaveNothing(TestDatabase kind) throws IOException {
+        Database database = kind.create();
+        used(database, "sql-" + kind);
+        assertThatThrownBy(() -> withoutJar(database).close())
+                .hasStackTraceContaining("channel model type was found pubsub");
+
+        String one = snippet("sql: undeploy");
+        run(database, one);
+        try (Node node = Node.start(database, Node.settings(server.endpoint()))) {
+            assertThat(node.pubsub.consumers())
+                    .singleElement()
+                    .satisfies(consumer -> assertThat(consumer.channel().key()).isEqualTo("anderer"));
+            run(database, snippet("sql: discard"));
+            assertThat(new InboxTable(database).rows("STATE_ <> 'DISCARDED'")).isEmpty();
+        }
+
+        run(database, one.replaceAll(" AND (C\\.)?KEY_ = '\\w+'", ""));
+        run(database, snippet("sql: remove"));
+        assertThat(new InboxTable(database).count("select count(*) from ACT_GE_BYTEARRAY where NAME_ like '%stack%'"))
+                .isZero();
+        ProcessEngine engine = withoutJar(database);
+        assertThat(events(engine).getEventModelByKey("auftragAbgeschlossen").getPayload())
+                .hasSize(2);
+        assertThat(engine.getManagementService().createDeadLetterJobQuery().count())
+                .isZero();
+        engine.close();
+
+        // and back again
+        used(database, "wieder-" + kind);
+    }
+
+    /** Its lines stand in this test as they are. */
+    @Test
+    void theCodeUndeploysItsChannels() throws IOException {
+        String source = Files.readString(Path.of("src/test/java/io/github/flowablepubsub/engine/RemovalTest.java"));
+        assertThat(source.replaceAll("\\s+", ""))
+                .contains(snippet("java: undeploy").replaceAll("\\s+", ""));
+        Database database = TestDatabase.H2.create();
+        used(database, "java");
+        ProcessEngine engine = switchedOff(database);
+        EventRepositoryService events = events(engine);
+        events.createChannelDefinitionQuery().implementation("pubsub").list().stream()
+                .map(ChannelDefinition::getDeploymentId)
+                .distinct()
+                .forEach(events::deleteDeployment);
+        engine.close();
+        withoutJar(database).close();
+    }
+
+    /** The type stays known, whatever files say; no table is needed, and Pub/Sub keeps the messages. */
+    @Test
+    void switchedOffItDoesNothing() {
+        Database database = TestDatabase.H2.create();
+        ProcessEngine off = switchedOff(database);
+        events(off)
+                .createDeployment()
+                .addEventDefinition("e.event", Models.EVENT)
+                .addChannelDefinition(
+                        "c.channel",
+                        Models.channel("${gibt.es.nicht}")
+                                .replace("\"policy\"", "\"deserializerType\": \"${auch.nicht}\", \"policy\""))
+                .deploy();
+        off.close();
+        assertThat(new InboxTable(database)
+                        .count("select count(*) from INFORMATION_SCHEMA.TABLES where TABLE_NAME like 'FLW_PUBSUB%'"))
+                .isZero();
+
+        used(database, "aus");
+        switchedOff(database).close();
+        String id = server.publish("aus", Models.completion("1", 1), Map.of());
+        assertThat(server.stats("aus-sub").backlog()).isEqualTo(1);
+        try (Node on = Node.start(database, Node.settings(server.endpoint()))) {
+            new InboxTable(database).messageInState(id, "WAITING");
+            assertThat(on.pubsub.consumers()).hasSize(2);
+        }
+    }
+}

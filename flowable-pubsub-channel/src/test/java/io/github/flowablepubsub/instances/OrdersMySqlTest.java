@@ -1,0 +1,15 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("once")
+@ExtendWith(OnMySql.class)
+class OrdersMySqlTest extends OrdersContract {
+    @Override
+    TestDatabase kind() {
+        return TestDatabase.MARIADB;
+    }
+}

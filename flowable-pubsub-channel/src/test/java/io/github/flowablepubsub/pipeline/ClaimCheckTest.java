@@ -1,0 +1,118 @@
+package io.github.flowablepubsub.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.channel.ClaimCheck;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A message that only refers to its body. */
+class ClaimCheckTest {
+
+    /** Stands for Spring's. */
+    private @interface Bean {}
+
+    /** As much of Google Cloud Storage's client as the documentation shows. */
+    private record Storage(Map<String, String> objects) {
+
+        byte[] readAllBytes(String bucket, @Nullable String name) throws IOException {
+            String object = objects.get(bucket + "/" + name);
+            if (object == null) {
+                throw new IOException("not there yet");
+            }
+            return object.getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    @Bean
+    ClaimCheck largeOrders(Storage storage) {
+        return (body, attributes) -> storage.readAllBytes("large-orders", attributes.get("object"));
+    }
+
+    /** The bean fetches the body of each message of topic {@code gross}. */
+    private Lab start(Storage storage, String retry) {
+        Lab lab = Lab.start(TestDatabase.H2, Map.of("largeOrders", largeOrders(storage)));
+        lab.server.createTopic("gross");
+        lab.server.createSubscription("gross-sub", "gross");
+        lab.node.deployEvents(Map.of(
+                "gross.event",
+                """
+                {"key": "gross", "payload": [
+                   {"name": "auftragId", "type": "string", "header": true, "correlationParameter": true},
+                   {"name": "positionen", "type": "integer"}]}
+                """,
+                "gross.channel",
+                Models.channel(
+                        "gross",
+                        "gross-sub",
+                        "{\"retry\": " + retry + "}",
+                        "{\"fixedValue\": \"gross\"}",
+                        ", \"claimCheckDelegateExpression\": \"${largeOrders}\"")));
+        lab.node.deployProcess(Models.process(
+                "gross",
+                Models.catchEvent("warten")
+                        .replace("auftragAbgeschlossen", "gross")
+                        .replace(
+                                "</extensionElements>",
+                                "<flowable:eventOutParameter source=\"positionen\" target=\"positionen\"/>"
+                                        + "</extensionElements>"),
+                ""));
+        return lab;
+    }
+
+    private static String publish(Lab lab, String order, String object) {
+        return lab.publish("gross", ByteString.EMPTY, Map.of("auftragId", order, "object", object));
+    }
+
+    @Test
+    void theBodyIsFetchedWhenSomebodyWaits_andWhatCantBeFetchedIsTriedAgain() {
+        Storage storage = new Storage(new ConcurrentHashMap<>());
+        try (Lab lab = start(storage, "{\"initialDelay\": \"PT0.1S\"}")) {
+            String id = publish(lab, "g1", "4711.json");
+            assertThat(lab.inbox.messageInState(id, "WAITING").reason()).isEqualTo("NO_MATCH");
+
+            String instance = lab.startOrder("gross", "g1");
+            Lab.eventually(
+                    "tried again",
+                    () -> lab.inbox.rows("REASON_ = 'PROCESS_FAILED'").size() == 1);
+            InboxTable.Row failed = lab.inbox.rows("REASON_ = 'PROCESS_FAILED'").get(0);
+            assertThat(failed.error()).contains("can't be fetched", "not there yet");
+            storage.objects().put("large-orders/4711.json", "{\"positionen\": 5000}");
+            Lab.eventually("delivered", () -> lab.tasks(instance) == 1);
+            assertThat(lab.node.engine.getRuntimeService().getVariable(instance, "positionen"))
+                    .isEqualTo(5000);
+        }
+    }
+
+    @Test
+    void whatCanNeverBeFetchedIsParkedAtLast_andHoldsNobodyBack() {
+        Storage storage = new Storage(Map.of("large-orders/there.json", "{\"positionen\": 1}"));
+        try (Lab lab = start(storage, "{\"initialDelay\": \"PT0.1S\", \"giveUpAfter\": \"PT3S\"}")) {
+            String first = lab.startOrder("gross", "g1");
+            String second = lab.startOrder("gross", "g2");
+            String lost = publish(lab, "g1", "gone.json");
+            String sameOrder = publish(lab, "g1", "there.json");
+            String otherOrder = publish(lab, "g2", "there.json");
+
+            lab.inbox.messageInState(otherOrder, "DONE");
+            assertThat(lab.tasks(second)).isEqualTo(1);
+            assertThat(lab.inbox.rows("STATE_ = 'OPEN'")).hasSize(2);
+
+            InboxTable.Row parked = lab.inbox.messageInState(lost, "PARKED");
+            assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
+            assertThat(parked.error()).contains("Given up after PT3S", "can't be fetched");
+            assertThat(parked.attempts()).isGreaterThan(2);
+            lab.inbox.messageInState(sameOrder, "DONE");
+            assertThat(lab.tasks(first)).isEqualTo(1);
+        }
+    }
+}

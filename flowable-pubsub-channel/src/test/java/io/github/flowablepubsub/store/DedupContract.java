@@ -1,0 +1,281 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.operations.Retention;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Deduplication keys: of messages with the same one only the first is stored, whoever stores it and in whatever order. */
+interface DedupContract {
+
+    Duration WINDOW = Duration.ofHours(1);
+
+    InboxBench bench();
+
+    private static NewMessage message(ChannelId channel, String id, String key, String body) {
+        return InboxBench.keyed(
+                InboxBench.message(
+                        channel, id, "order of " + id, "event", InboxBench.NOON, body.getBytes(StandardCharsets.UTF_8)),
+                key);
+    }
+
+    private Deduplicated store(ChannelId channel, NewMessage... messages) {
+        return bench().store.store(channel, List.of(messages), WINDOW);
+    }
+
+    private List<InboxTable.Row> rows(ChannelId channel) {
+        return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
+    }
+
+    private List<String> keys(ChannelId channel) {
+        return bench().database
+                .strings("select DEDUP_KEY_ from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key()
+                        + "' and DEDUP_KEY_ is not null order by ID_");
+    }
+
+    private long held(ChannelId channel) {
+        return bench().database.count("FLW_PUBSUB_DEDUP", "CHANNEL_KEY_ = '" + channel.key() + "'");
+    }
+
+    @Test
+    default void theSameKeyAndBodyIsADuplicateOfTheFirst() {
+        ChannelId channel = bench().newChannel();
+        Deduplicated first = store(channel, message(channel, "1", "k", "b"), message(channel, "2", "k", "b"));
+        assertThat(first.fresh()).extracting(NewMessage::messageId).containsExactly("1");
+        assertThat(first.duplicateIds()).as("what it repeats").containsExactly("1");
+        Deduplicated again = store(channel, message(channel, "3", "k", "b"), message(channel, "1", "k", "b"));
+        assertThat(again.fresh()).isEmpty();
+        assertThat(again.duplicateIds()).containsExactly("1", "1");
+        bench().store.countDuplicates(channel, again.duplicateIds());
+        assertThat(rows(channel)).singleElement().satisfies(row -> {
+            assertThat(row.state()).isEqualTo("OPEN");
+            assertThat(row.duplicates()).isEqualTo(2);
+        });
+        assertThat(keys(channel)).containsExactly("k");
+        ChannelId other = bench().newChannel();
+        assertThat(store(other, message(other, "1", "k", "b")).fresh())
+                .as("another channel's")
+                .hasSize(1);
+    }
+
+    @Test
+    default void theKeysOfChannelsThatHadTheSubscriptionBeforeCount() {
+        ChannelId old = bench().newChannel();
+        ChannelId channel = bench().newChannel();
+        store(old, message(old, "1", "k", "b"));
+        MessageStore store = new MessageStore(bench().transactions, any -> List.of(old));
+        Deduplicated again = store.store(
+                channel, List.of(message(channel, "2", "k", "b"), message(channel, "3", "new", "b")), WINDOW);
+        assertThat(again.duplicateIds()).containsExactly("1");
+        assertThat(rows(channel)).extracting(InboxTable.Row::messageId).containsExactly("3");
+    }
+
+    /** Parked once: neither a redelivery nor a publisher that goes on sending it adds a row. */
+    @Test
+    default void theSameKeyWithAnotherBodyIsParkedOnce_andNamesTheFirst() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "k", "b"));
+        long first = rows(channel).get(0).id();
+        NewMessage conflict = message(channel, "2", "k", "c");
+        Deduplicated stored = store(channel, message(channel, "9", "z", "b"), conflict);
+        assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("9", "2");
+        assertThat(stored.duplicateIds()).isEmpty();
+        Deduplicated redelivered = store(channel, conflict, message(channel, "3", "k", "c"), conflict);
+        assertThat(redelivered.fresh()).isEmpty();
+        assertThat(redelivered.duplicateIds()).containsExactly("2", "2", "2");
+        store(channel, message(channel, "4", "k", "d"), message(channel, "5", "k", "d"));
+        assertThat(rows(channel)).extracting(InboxTable.Row::messageId).containsExactly("1", "9", "2", "4");
+        assertThat(rows(channel).get(1).state()).as("its neighbour").isEqualTo("OPEN");
+        assertThat(rows(channel).subList(2, 4)).allSatisfy(row -> {
+            assertThat(row.state()).isEqualTo("PARKED");
+            assertThat(row.reason()).isEqualTo("DUPLICATE_CONFLICT");
+            assertThat(row.error())
+                    .isEqualTo("Message " + row.messageId() + " has the deduplication key of message 1 (row " + first
+                            + "), which came first, but another body");
+        });
+    }
+
+    /** An operator may have had it delivered. */
+    @Test
+    default void aConflictStaysADuplicate_thoughTheFirstMessageHasGivenItsKeyBack() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "k", "b"));
+        store(channel, message(channel, "2", "k", "c"));
+        finish(channel, "1", "DONE", 2);
+        assertThat(store(channel, message(channel, "3", "k", "c")).duplicateIds())
+                .containsExactly("2");
+        assertThat(store(channel, message(channel, "4", "k", "d")).fresh()).hasSize(1);
+    }
+
+    @Test
+    default void aConflictWithinOneBatchIsOneToo() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "k", "b"), message(channel, "2", "k", "c"));
+        assertThat(rows(channel)).extracting(InboxTable.Row::state).containsExactly("OPEN", "PARKED");
+        assertThat(rows(channel).get(1).error()).contains("of message 1, which came first");
+    }
+
+    @Test
+    default void keysOfAnyLengthAndCaseAreDifferentOnes() {
+        ChannelId channel = bench().newChannel();
+        String longKey = Keys.column("k".repeat(1000) + "1");
+        String another = Keys.column("k".repeat(1000) + "2");
+        NewMessage[] messages = {
+            message(channel, "1", "a", "b"),
+            message(channel, "2", "A", "b"),
+            message(channel, "3", "ä", "b"),
+            message(channel, "4", longKey, "b"),
+            message(channel, "5", another, "b")
+        };
+        assertThat(store(channel, messages).fresh()).hasSize(5);
+        store(channel, message(channel, "6", longKey, "c"));
+        assertThat(store(channel, message(channel, "7", longKey, "c")).duplicateIds())
+                .containsExactly("6");
+        assertThat(keys(channel)).hasSize(6).doesNotHaveDuplicates().allMatch(key -> key.length() <= Keys.MAX_LENGTH);
+    }
+
+    @Test
+    default void withoutAKeyNothingIsHeld() {
+        ChannelId channel = bench().newChannel();
+        NewMessage without = InboxBench.message(channel, "1", "key");
+        assertThat(store(channel, without, message(channel, "2", "k", "b"), InboxBench.message(channel, "3", "key"))
+                        .fresh())
+                .hasSize(3);
+        assertThat(held(channel)).isEqualTo(1);
+    }
+
+    /** Guarantee "database time": by the database's clock, whether a clean-up came by or not. A row that is not finished holds its key. */
+    @Test
+    default void afterTheWindowAKeyIsFree() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "old", "b"), message(channel, "2", "young", "b"));
+        store(channel, message(channel, "3", "parked", "b"), message(channel, "4", "gone", "b"));
+        finish(channel, "1", "DONE", 2);
+        finish(channel, "2", "DONE", 0);
+        finish(channel, "3", "PARKED", 2);
+        bench().inbox
+                .sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key()
+                        + "' and MESSAGE_ID_ = '4'"); // by an operator
+        Deduplicated stored = store(
+                channel,
+                message(channel, "11", "old", "other"),
+                message(channel, "12", "young", "b"),
+                message(channel, "13", "parked", "b"),
+                message(channel, "14", "gone", "other"),
+                message(channel, "15", "old", "other"));
+        assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "14");
+        assertThat(stored.duplicateIds()).containsExactly("2", "3", "11");
+        assertThat(held(channel)).isEqualTo(4);
+    }
+
+    /** Nobody has decided about the message then; an operator, or a filter, has. */
+    @Test
+    default void whatWasDiscardedAsNobodyWaitedGivesItsKeyBack() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "unheard", "b"), message(channel, "2", "unknown", "b"));
+        store(channel, message(channel, "3", "filtered", "b"), message(channel, "4", "by hand", "b"));
+        discard(channel, "1", "NO_MATCH", "null");
+        discard(channel, "2", "NO_EVENT_DEFINITION", "null");
+        discard(channel, "3", "FILTERED", "null");
+        discard(channel, "4", "NO_MATCH", "'erika'");
+        Deduplicated stored = store(
+                channel,
+                message(channel, "11", "unheard", "b"),
+                message(channel, "12", "unknown", "b"),
+                message(channel, "13", "filtered", "b"),
+                message(channel, "14", "by hand", "b"));
+        assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "12");
+        assertThat(stored.duplicateIds()).containsExactly("3", "4");
+    }
+
+    private void discard(ChannelId channel, String id, String reason, String by) {
+        finish(channel, id, "DISCARDED", 0);
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set REASON_ = '" + reason + "', FINISHED_BY_ = " + by
+                        + " where CHANNEL_KEY_ = '" + channel.key() + "' and MESSAGE_ID_ = '" + id + "'");
+    }
+
+    /** The key goes with its row, and only the row that holds it takes it along. */
+    @Test
+    default void retentionGivesKeysBack() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "a", "b"), message(channel, "2", "b", "b"));
+        finish(channel, "1", "DONE", 2);
+        finish(channel, "2", "DONE", 2);
+        store(channel, message(channel, "3", "b", "c"));
+        new Retention(bench().transactions).step(channel, Duration.ofHours(1), Duration.ofHours(1));
+        assertThat(rows(channel)).extracting(InboxTable.Row::messageId).containsExactly("3");
+        assertThat(bench().database
+                        .strings("select MESSAGE_ID_ from FLW_PUBSUB_DEDUP where CHANNEL_KEY_ = '" + channel.key()
+                                + "'"))
+                .containsExactly("3");
+    }
+
+    private void finish(ChannelId channel, String id, String state, int hoursAgo) {
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state
+                        + "', FINISHED_AT_ = CURRENT_TIMESTAMP - interval '" + hoursAgo
+                        + "' hour where CHANNEL_KEY_ = '"
+                        + channel.key() + "' and MESSAGE_ID_ = '" + id + "'");
+    }
+
+    /** The same events, published twice with other ids, at two nodes in opposite order. */
+    @Test
+    default void twoWritersOfTheSameKeysStoreThemOnce() throws Exception {
+        ChannelId channel = bench().newChannel();
+        for (int round = 0; round < 5; round++) {
+            int first = 50 * round;
+            CyclicBarrier together = new CyclicBarrier(2);
+            Future<Integer> one = bench().elsewhere(writer(channel, together, "a", first, false));
+            Future<Integer> two = bench().elsewhere(writer(channel, together, "b", first, true));
+            assertThat(one.get(60, TimeUnit.SECONDS) + two.get(60, TimeUnit.SECONDS))
+                    .as("new ones")
+                    .isEqualTo(50);
+        }
+        assertThat(keys(channel)).hasSize(250).doesNotHaveDuplicates();
+        assertThat(rows(channel)).allMatch(row -> row.state().equals("OPEN"));
+    }
+
+    private Callable<Integer> writer(
+            ChannelId channel, CyclicBarrier together, String name, int first, boolean backwards) {
+        List<NewMessage> messages = new ArrayList<>(IntStream.range(first, first + 50)
+                .mapToObj(i -> message(channel, name + i, "key" + i, "body" + i))
+                .toList());
+        if (backwards) {
+            Collections.reverse(messages);
+        }
+        return () -> {
+            together.await(10, TimeUnit.SECONDS);
+            for (int tries = 1; ; tries++) {
+                try {
+                    return bench().store
+                            .store(channel, messages, WINDOW)
+                            .fresh()
+                            .size();
+                } catch (RuntimeException e) {
+                    // As the subscriber does; keys are taken in order, so that it is never a deadlock.
+                    if (!DatabaseFailures.isDuplicateKey(e) || tries >= 3) {
+                        throw e;
+                    }
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,15 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("once")
+@ExtendWith(OnMySql.class)
+class InboxMySqlTest extends InboxContract {
+
+    InboxMySqlTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

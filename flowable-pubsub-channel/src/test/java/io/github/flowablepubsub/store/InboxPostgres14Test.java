@@ -1,0 +1,12 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once") // on one Flowable line, see .ci/run
+class InboxPostgres14Test extends InboxContract {
+
+    InboxPostgres14Test() {
+        super(TestDatabase.POSTGRES_14);
+    }
+}

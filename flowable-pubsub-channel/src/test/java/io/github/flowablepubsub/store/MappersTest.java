@@ -1,0 +1,60 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.inbox.InboxTransactions;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.mapping.ResultMap;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The mappers and their XML files fit together, for each database. */
+class MappersTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "postgres", "mysql"})
+    void eachMethodHasItsStatementAndNoCacheAnswersAQuery(String database) {
+        Configuration configuration = register(database);
+
+        for (Class<?> mapper : configuration.getMapperRegistry().getMappers()) {
+            for (Method method : mapper.getMethods()) {
+                if (Modifier.isAbstract(method.getModifiers())) {
+                    MappedStatement statement =
+                            configuration.getMappedStatement(mapper.getName() + "." + method.getName());
+                    assertThat(statement.isFlushCacheRequired())
+                            .as("%s needs flushCache=\"true\"", statement.getId())
+                            .isTrue();
+                    assertThat(statement.getCache()).isNull();
+                }
+            }
+        }
+    }
+
+    @Test
+    void anUnknownDatabaseRefusesToStart() {
+        assertThatThrownBy(() -> register("oracle"))
+                .isInstanceOf(FlowableException.class)
+                .hasMessageContaining("does not know the database type oracle, only h2, postgres, mysql");
+    }
+
+    private static Configuration register(String database) {
+        Configuration configuration = new Configuration();
+        configuration.setDatabaseId(database);
+        configuration.getVariables().setProperty("prefix", "");
+        String engines = ExecutionEntityImpl.class.getName() + ".executionResultMap";
+        configuration.addResultMap(
+                new ResultMap.Builder(configuration, engines, ExecutionEntityImpl.class, List.of()).build());
+        InboxTransactions.registerMappers(new DefaultSqlSessionFactory(configuration));
+        InboxTransactions.registerMappers(new DefaultSqlSessionFactory(configuration));
+        return configuration;
+    }
+}

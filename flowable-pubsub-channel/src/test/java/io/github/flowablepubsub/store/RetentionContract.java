@@ -1,0 +1,144 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.OperatorMapper;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.operations.Retention;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** What becomes of rows when their time is over, by the database's clock. */
+interface RetentionContract {
+
+    InboxBench bench();
+
+    /** Clears bodies after an hour, and removes rows after five; returns how many. */
+    private int step(ChannelId channel) {
+        return new Retention(bench().transactions).step(channel, Duration.ofHours(1), Duration.ofHours(5));
+    }
+
+    private void set(ChannelId channel, String values, String where) {
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set " + values + " where CHANNEL_KEY_ = '" + channel.key() + "' and "
+                        + where);
+    }
+
+    private void finishedHoursAgo(ChannelId channel, int hours) {
+        set(channel, "FINISHED_AT_ = CURRENT_TIMESTAMP - interval '" + hours + "' hour", "1 = 1");
+    }
+
+    private List<InboxTable.Row> rows(ChannelId channel) {
+        return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
+    }
+
+    @Test
+    default void eventuateTramCore46_bodiesAreClearedAndRowsRemovedWhenTheirTimeIsOverButNeverOthers() {
+        ChannelId channel = bench().newChannel();
+        long done = bench().stored(channel, "done", "done", "e");
+        long parked = bench().stored(channel, "parked", "parked", "e");
+        long waiting = bench().waiting(channel, "waiting", "e", null);
+        bench().call(session -> session.inbox().addMatchKeys(waiting, "e", List.of("c")));
+        set(channel, "STATE_ = 'DONE'", "ID_ = " + done);
+        set(channel, "STATE_ = 'PARKED'", "ID_ = " + parked);
+        // What is not finished stays, whatever stands in its columns.
+        set(channel, "LAST_ERROR_ = 'quotes the body'", "1 = 1");
+        finishedHoursAgo(channel, 2);
+        assertThat(step(channel)).isEqualTo(1);
+        InboxTable.Row slim = bench().row(done);
+        assertThat(slim.payload()).isNull();
+        assertThat(slim.bytes()).isNull();
+        assertThat(slim.attributes()).isEqualTo("{}");
+        assertThat(slim.error()).isNull();
+        assertThat(bench().row(parked).payload()).isEqualTo("body of parked");
+        assertThat(step(channel)).as("cleared already").isZero();
+        finishedHoursAgo(channel, 6);
+        assertThat(step(channel)).isEqualTo(1);
+        assertThat(rows(channel)).extracting(InboxTable.Row::id).containsExactlyInAnyOrder(waiting, parked);
+        // What it waited for goes with a row that somebody discards by SQL.
+        set(channel, "STATE_ = 'DISCARDED'", "ID_ = " + waiting);
+        assertThat(step(channel)).isEqualTo(1);
+        assertThat(bench().database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + waiting))
+                .isZero();
+    }
+
+    @Test
+    default void whatAnotherTransactionHoldsIsLeftToItAndDoesNotStopTheRest() throws SQLException {
+        ChannelId channel = bench().newChannel();
+        long held = bench().stored(channel, "held", "held", "e");
+        bench().stored(channel, "free", "free", "e");
+        set(channel, "STATE_ = 'DONE'", "1 = 1");
+        finishedHoursAgo(channel, 6);
+        try (Connection other = bench().database.source().getConnection();
+                Statement lock = other.createStatement()) {
+            other.setAutoCommit(false);
+            lock.execute("select ID_ from FLW_PUBSUB_INBOX where ID_ = " + held + " for update");
+            assertThat(step(channel)).isEqualTo(1);
+            assertThat(rows(channel)).extracting(InboxTable.Row::id).containsExactly(held);
+            assertThat(step(channel)).isZero();
+            other.rollback();
+        }
+        assertThat(step(channel)).isEqualTo(1);
+        assertThat(rows(channel)).isEmpty();
+    }
+
+    @Test
+    default void lockRowsThatAreIdleOldAndUnlockedGoAndNoOthers() throws SQLException {
+        ChannelId channel = bench().newChannel();
+        for (String key : List.of("idle", "locked", "young", "unfinished")) {
+            bench().stored(channel, key, key, "e");
+        }
+        set(channel, "STATE_ = 'DONE'", "ORDER_KEY_ <> 'unfinished'");
+        Retention retention = new Retention(bench().transactions);
+        retention.tidyLanes(channel, "");
+        assertThat(lockRows(channel)).as("none is a day old").hasSize(4);
+        bench().inbox
+                .sql("update FLW_PUBSUB_LANE set CREATED_AT_ = CURRENT_TIMESTAMP - interval '2' day"
+                        + " where CHANNEL_KEY_ = '" + channel.key() + "' and ORDER_KEY_ <> 'young'");
+        try (Connection worker = bench().database.source().getConnection();
+                Statement lock = worker.createStatement()) {
+            worker.setAutoCommit(false);
+            worker.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            lock.execute("select * from FLW_PUBSUB_LANE where CHANNEL_KEY_ = '" + channel.key()
+                    + "' and CHANNEL_TENANT_ID_ = '' and ORDER_KEY_ = 'locked' for update");
+            assertThat(retention.tidyLanes(channel, "")).as("last page").isEmpty();
+            assertThat(lockRows(channel)).containsExactly("locked", "unfinished", "young");
+            worker.rollback();
+        }
+        retention.tidyLanes(channel, "");
+        assertThat(lockRows(channel)).containsExactly("unfinished", "young");
+    }
+
+    private List<String> lockRows(ChannelId channel) {
+        return bench().database
+                .strings("select ORDER_KEY_ from FLW_PUBSUB_LANE where CHANNEL_KEY_ = '" + channel.key()
+                        + "' order by ORDER_KEY_");
+    }
+
+    @Test
+    default void oneStatementFindsTheChannelsWithRowsToClearOrRemove() {
+        List<ChannelId> channels = List.of(bench().newChannel(), bench().newChannel(), bench().newChannel());
+        for (int cleared = 0; cleared < 2; cleared++) {
+            long row = bench().stored(channels.get(cleared), "1", "key", "event");
+            bench().inbox
+                    .sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_, CLEARED_ = "
+                            + cleared + " where ID_ = " + row);
+        }
+        long hour = TimeUnit.HOURS.toMicros(1);
+        assertThat(due(channels, 0, hour)).containsExactly(channels.get(0));
+        assertThat(due(channels, hour, 0)).containsExactly(channels.get(1));
+    }
+
+    private List<ChannelId> due(List<ChannelId> channels, long withBody, long cleared) {
+        return bench().call(session -> session.operators()
+                .dueForRetention(channels.stream()
+                        .map(channel -> new OperatorMapper.Ages(channel, withBody, cleared))
+                        .toList()));
+    }
+}
