@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each report of {@code docs/cases.md} has a test that exists, with the report's number in its name; so has each guarantee of
- * {@code docs/guarantees.md}.
+ * Each report of {@code docs/cases.md} has a test that exists, with the report's number in a comment. Each guarantee of
+ * {@code docs/guarantees.md} has a tag that tests use.
  */
 class CasesTest {
 
@@ -69,17 +69,17 @@ class CasesTest {
     }
 
     @Test
-    void eachReportHasATestOfItsNumber() throws Exception {
+    void eachReportHasATestThatRefersToIt() throws Exception {
         for (Case one : table()) {
             if (OPEN.containsAll(one.numbers()) && !one.numbers().isEmpty()) {
                 assertThat(one.tests().trim()).isEqualTo("open");
                 continue;
             }
             Set<String> named = new TreeSet<>();
-            for (MatchResult test : tests(one.tests())) {
-                named.addAll(found(Pattern.compile("(\\d+)"), test.group(3)));
+            for (String header : headers(one.tests())) {
+                named.addAll(found(NUMBER, header));
             }
-            assertThat(named).as("numbers in the names of %s", one.tests()).containsAll(one.numbers());
+            assertThat(named).as("numbers in the comments of %s", one.tests()).containsAll(one.numbers());
         }
     }
 
@@ -115,28 +115,29 @@ class CasesTest {
         return tags;
     }
 
-    /** The tests that a line names: one or more, and they exist. */
-    private static List<MatchResult> tests(String line) throws IOException {
-        List<MatchResult> tests = METHOD.matcher(line).results().toList();
-        assertThat(tests).as("tests of %s", line).isNotEmpty();
-        for (MatchResult test : tests) {
-            assertThat(isTest(test.group(1), test.group(2), test.group(3)))
-                    .as("%s is a test", test.group())
-                    .isTrue();
+    /** Returns the comments and annotations of each test that a line names. It must name at least one, and all must exist. */
+    private static List<String> headers(String line) throws IOException {
+        List<String> headers = new ArrayList<>();
+        for (MatchResult test : METHOD.matcher(line).results().toList()) {
+            String header = header(test.group(1), test.group(2), test.group(3));
+            assertThat(header).as("%s is a test", test.group()).containsPattern("@(Parameterized)?Test\\b");
+            headers.add(header);
         }
-        return tests;
+        assertThat(headers).as("tests of %s", line).isNotEmpty();
+        return headers;
     }
 
-    private static boolean isTest(String packageName, String type, String method) throws IOException {
+    /** Returns the text between a method's name and the blank line above it, or "" if there is no such method. */
+    private static String header(String packageName, String type, String method) throws IOException {
         Path file = Path.of("src/test/java/io/github/flowablepubsub", packageName, type + ".java");
         for (String module : List.of("flowable-pubsub-channel", "flowable-pubsub-test")) {
             Path source = Path.of("..", module).resolve(file);
             if (Files.exists(source)) {
-                return Pattern.compile("@(Parameterized)?Test\\b((?! void ).)* void " + method + "\\(", Pattern.DOTALL)
-                        .matcher(Files.readString(source))
-                        .find();
+                String text = Files.readString(source);
+                int name = text.indexOf(" void " + method + "(");
+                return name < 0 ? "" : text.substring(text.lastIndexOf("\n\n", name), name);
             }
         }
-        return false;
+        return "";
     }
 }

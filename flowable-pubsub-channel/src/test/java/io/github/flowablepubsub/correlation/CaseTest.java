@@ -188,8 +188,9 @@ public class CaseTest {
                 "<planItem id=\"i\" definitionRef=\"arbeit\"/><humanTask id=\"arbeit\"/>");
     }
 
+    // Regression test for camunda/connectors#2846
     @Test
-    public void connectors2846_aUniqueCaseIsStartedOnce_alsoWhenTwoChannelsBringIt() {
+    public void aUniqueCaseIsStartedOnce_alsoWhenTwoChannelsBringIt() {
         lab().deployCase(startedBy("einmalig", "einmal", UNIQUE));
         for (int i = 0; i < 10; i++) {
             publish("faelle", "einmal", "u" + i);

@@ -85,8 +85,9 @@ class ReceiversTest {
         assertThat(instances("starter")).isEqualTo(2);
     }
 
+    // Regression test for camunda/connectors#2846
     @Test
-    void connectors2846_aUniqueStartStartsOneInstanceOnly() {
+    void aUniqueStartStartsOneInstanceOnly() {
         deploy("einmal", Models.definitions("einmalig", startBy("einmal", UNIQUE)));
         assertThat(done(publish("einmal", "1")).reason()).isNull();
         assertThat(done(publish("einmal", "1")).reason()).isEqualTo("UNIQUE_INSTANCE_EXISTS");
@@ -187,8 +188,9 @@ class ReceiversTest {
         assertThat(instances("vergebens")).isEqualTo(1);
     }
 
+    // Regression test for flowable/flowable-engine#3903
     @Test
-    void flowable3903_aUniqueStartWithoutCorrelationIsParkedWithAReason() {
+    void aUniqueStartWithoutCorrelationIsParkedWithAReason() {
         lab.node.deployEvents(Map.of("f.event", "{\"key\": \"formlos\", \"payload\": []}"));
         lab.node.deployProcess(Models.definitions("formlos", startBy("formlos", UNIQUE)));
         InboxTable.Row row = lab.inbox.messageInState(publish("formlos", "1"), "PARKED");

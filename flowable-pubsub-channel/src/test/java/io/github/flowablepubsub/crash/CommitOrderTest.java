@@ -81,8 +81,9 @@ class CommitOrderTest {
         }
     }
 
+    // Regression test for Eventuous#222, RailsEventStore#106
     @Test
-    void eventuous222AndRailsEventStore106ALowerIdThatCommitsLaterIsNotPassedBy() throws Exception {
+    void aLowerIdThatCommitsLaterIsNotPassedBy() throws Exception {
         try (Setting setting = new Setting(TestDatabase.POSTGRES);
                 Gate slow = new Gate();
                 Gate fast = new Gate()) {
@@ -107,8 +108,9 @@ class CommitOrderTest {
     }
 
     /** Without an ordering key, so that Pub/Sub itself keeps no order: a second commit must not overtake the first one. */
+    // Regression test for Eventuous#222, RailsEventStore#106
     @Test
-    void eventuous222AndRailsEventStore106WhatOneConsumerReceivedInOrderStaysInOrder() throws Exception {
+    void whatOneConsumerReceivedInOrderStaysInOrder() throws Exception {
         try (Setting setting = new Setting(TestDatabase.POSTGRES);
                 Gate gate = new Gate()) {
             CrashNode starter = setting.node("starter", CrashNode.Role.STARTER).deploy(setting.database, "{}");

@@ -27,8 +27,9 @@ class DatabaseOutageTest {
     private static final Duration OUTAGE = Duration.ofSeconds(3);
     private static final Duration SHORT = Duration.ofMillis(200);
 
+    // Regression test for MassTransit#5822
     @Test
-    void massTransit5822DatabaseAwayWhileMessagesComeIn() {
+    void anOutageWhileMessagesArriveLosesNothingAndDoesNotSpin() {
         AtomicBoolean down = new AtomicBoolean();
         AtomicInteger refused = new AtomicInteger();
         InterceptedDataSource.Interceptor outage = call -> {
@@ -60,9 +61,10 @@ class DatabaseOutageTest {
     }
 
     /** Connections are cut again and again, each in the middle of something. */
+    // Regression test for MassTransit#5822
     @ParameterizedTest
     @EnumSource(names = {"POSTGRES", "MARIADB"})
-    void massTransit5822ConnectionsCutWhileRelaying(TestDatabase kind) {
+    void connectionsCutWhileRelayingLoseNothing(TestDatabase kind) {
         try (Setting setting = new Setting(kind);
                 LogLines log = new LogLines()) {
             CrashNode starter = setting.node("starter", CrashNode.Role.STARTER).deploy(setting.database, "{}");

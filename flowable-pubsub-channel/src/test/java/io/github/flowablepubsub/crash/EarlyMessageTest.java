@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Test;
  */
 class EarlyMessageTest {
 
+    // Regression test for flowable/flowable-engine#4189
     @Test
-    void flowable4189MessageBeforeItsSubscriptionIsDeliveredWhenThatCommits() {
+    void messageBeforeItsSubscriptionIsDeliveredWhenThatCommits() {
         try (Setting setting = new Setting(TestDatabase.H2)) {
             CrashNode node = setting.node("node", CrashNode.Role.FULL).deploy(setting.database, "{}");
             AsyncExecutor jobs = Objects.requireNonNull(

@@ -21,8 +21,9 @@ class FailingFirstMessageTest {
             {"retry": {"initialDelay": "PT0.2S", "multiplier": 1, "maxDelay": "PT0.2S", "giveUpAfter": "PT1S"}}
             """;
 
+    // Regression test for gruelbox/transaction-outbox#788
     @Test
-    void gruelbox788GivenUpMessageIsParkedAndItsKeyGoesOn() {
+    void givenUpMessageIsParkedAndItsKeyGoesOn() {
         Effect.hook("node", (moment, order, seq) -> {
             if (order.equals("bad") && seq == 0 && moment.equals(Effect.AFTER)) {
                 throw new IllegalStateException("The service provider is not there");
@@ -42,8 +43,9 @@ class FailingFirstMessageTest {
         }
     }
 
+    // Regression test for gruelbox/transaction-outbox#788
     @Test
-    void gruelbox788SlowCallWithABacklogBehindItBlocksNobodyElse() {
+    void slowCallWithABacklogBehindItBlocksNobodyElse() {
         CountDownLatch slow = new CountDownLatch(1);
         AtomicBoolean begun = new AtomicBoolean();
         Effect.hook("node", (moment, order, seq) -> {

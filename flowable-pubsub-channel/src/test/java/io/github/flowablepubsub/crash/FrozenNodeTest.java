@@ -20,9 +20,10 @@ class FrozenNodeTest {
     private static final int OTHERS = 20;
     private static final Duration SHORT = Duration.ofMillis(200);
 
+    // Regression test for namastack-outbox#75
     @Tag("one-at-a-time")
     @Test
-    void namastack75HangingNodeKeepsItsKeyAndOthersGoOn() {
+    void hangingNodeKeepsItsKeyAndOthersGoOn() {
         List<String> begun = new CopyOnWriteArrayList<>();
         CountDownLatch thaw = new CountDownLatch(1);
         Effect.Hook hook = (moment, order, seq) -> {
@@ -58,8 +59,9 @@ class FrozenNodeTest {
     }
 
     /** The JVM stands still (SIGSTOP), its connection is cut, another node takes over; then it wakes up and tries to commit. */
+    // Regression test for namastack-outbox#204
     @Test
-    void namastack204StoppedJvmLosesItsKeyWithItsConnectionAndCannotCommitLater() {
+    void stoppedJvmLosesItsKeyWithItsConnectionAndCannotCommitLater() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
             CrashNode starter = setting.node("starter", CrashNode.Role.STORE).deploy(setting.database, "{}");
             starter.startOrder("frozen", 1);

@@ -24,10 +24,11 @@ class KilledNodeTest {
     private static final Duration SHORT = Duration.ofMillis(500);
 
     /** camunda/camunda#26926: a crash after the trigger and before the done mark triggered twice. */
+    // Regression test for camunda/camunda#26926
     @Tag("one-transaction")
     @ParameterizedTest
     @EnumSource(names = {"BEFORE_COMMIT", "AFTER_COMMIT"})
-    void camunda26926CrashBetweenTriggerAndCommitMovesEachInstanceOnce(ChildMain.Hang point) {
+    void crashBetweenTriggerAndCommitMovesEachInstanceOnce(ChildMain.Hang point) {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
             CrashNode starter = setting.node("starter", CrashNode.Role.STARTER).deploy(setting.database, "{}");
             orders().forEach(order -> starter.startOrder(order, 1));

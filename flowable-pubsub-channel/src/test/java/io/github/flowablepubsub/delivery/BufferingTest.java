@@ -36,8 +36,9 @@ public class BufferingTest {
         lab.close();
     }
 
+    // Regression test for flowable/flowable-engine#4189
     @Test
-    public void flowable4189_aMessageBeforeItsSubscriptionIsCorrelatedWhenThatCommits() {
+    public void aMessageBeforeItsSubscriptionIsCorrelatedWhenThatCommits() {
         String id = lab.publish("lang", Models.completion("4189", 7));
         InboxTable.Row waiting = lab.inbox.messageInState(id, "WAITING");
         assertThat(waiting.reason()).isEqualTo("NO_MATCH");
@@ -71,8 +72,9 @@ public class BufferingTest {
         }
     }
 
+    // Regression test for camunda/camunda#11410, camunda/camunda#2795
     @Test
-    public void camunda11410And2795_anExpiredMessageIsParkedNotDropped() {
+    public void anExpiredMessageIsParkedNotDropped() {
         long before = System.nanoTime();
         String id = lab.publish("kurz", Models.completion("11410", 1));
         lab.inbox.messageInState(id, "WAITING");
@@ -86,7 +88,7 @@ public class BufferingTest {
     }
 
     @Test
-    public void flowable12Parameters_tooManyCorrelationParametersAreRefusedInWords() {
+    public void tooManyCorrelationParametersAreRefusedInWords() {
         StringBuilder payload = new StringBuilder();
         StringBuilder body = new StringBuilder();
         for (int i = 0; i < 12; i++) {

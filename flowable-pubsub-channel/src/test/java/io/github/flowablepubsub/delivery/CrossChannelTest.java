@@ -148,8 +148,9 @@ public class CrossChannelTest {
     }
 
     /** Two nodes on one subscription, which is delivered to both, again and again. */
+    // Regression test for camunda/connectors#2846
     @Test
-    public void connectors2846_oneInstanceAlthoughTwoNodesBringTheStart() {
+    public void oneInstanceAlthoughTwoNodesBringTheStart() {
         Database database = TestDatabase.POSTGRES.create();
         InboxTable inbox = new InboxTable(database);
         try (PubSubServer server = PubSubServer.start()) {

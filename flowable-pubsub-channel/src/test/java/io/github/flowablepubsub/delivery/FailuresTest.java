@@ -160,8 +160,9 @@ class FailuresTest {
                 .isEqualTo(3);
     }
 
+    // Regression test for camunda/camunda#1811
     @Test
-    void camunda1811_aProcessThatGoesOnFailingIsGivenUp_itsInstanceUnmoved() {
+    void aProcessThatGoesOnFailingIsGivenUp_itsInstanceUnmoved() {
         work.fail("p3", Integer.MAX_VALUE, () -> new IllegalStateException("nie und nimmer"));
         String instance = lab.startOrder("arbeiten", "p3");
         String id = lab.publish("ungeduldig", Models.completion("p3", 1));
@@ -180,7 +181,7 @@ class FailuresTest {
     }
 
     @Test
-    void flowableSourceAllOrNone_aSecondReceiverThatFailsLeavesTheFirstUnmoved() {
+    void aSecondReceiverThatFailsLeavesTheFirstUnmoved() {
         work.fail("p4", 1, () -> new IllegalStateException("erst einmal nicht"));
         String watching = lab.startOrder("zuschauen", "p4");
         String working = lab.startOrder("arbeiten", "p4");
@@ -205,8 +206,9 @@ class FailuresTest {
         assertThat(row.attempts()).isEqualTo(7);
     }
 
+    // Regression test for flowable/flowable-engine#2124
     @Test
-    void flowable2124_optimisticLockingIsRetriedPastGiveUp() {
+    void optimisticLockingIsRetriedPastGiveUp() {
         InboxTable.Row row =
                 afterFailures("sofort", "o1", 10, () -> new FlowableOptimisticLockingException("jemand war schneller"));
         assertThat(row.attempts()).as("races are first tried again at once").isBetween(2, 10);

@@ -195,8 +195,9 @@ class OrderTest {
         assertThat(wrong).isEmpty();
     }
 
+    // Regression test for workflow-core#773, camunda-message-streaming#17
     @Test
-    void workflowCore773_aWaitingMessageHoldsBackOnlyItsOwnEventType() {
+    void aWaitingMessageHoldsBackOnlyItsOwnEventType() {
         String first = publish("begonnen", "w1");
         lab.inbox.messageInState(first, "WAITING");
         String second = publish("begonnen", "w1");
@@ -215,8 +216,9 @@ class OrderTest {
         assertThat(lab.tasks(instance)).isEqualTo(1);
     }
 
+    // Regression test for camunda/camunda#2446, gruelbox/transaction-outbox#788
     @Test
-    void transactionOutbox788AndCamunda2446_aFailingMessageHoldsItsKeyAndNoOther() {
+    void aFailingMessageHoldsItsKeyAndNoOther() {
         ledger.failures.put("h1", new AtomicInteger(8));
         lab.startOrder("beobachten", "h1");
         lab.startOrder("beobachten", "h2");

@@ -60,8 +60,9 @@ class StartTest {
                         == 1);
     }
 
+    // Regression test for camunda/connectors#8148
     @Test
-    void connectors8148_aDatabaseThatIsDownAtTheStartDelaysItOnly() {
+    void aDatabaseThatIsDownAtTheStartDelaysItOnly() {
         FragileSource fragile = new FragileSource(database.pool());
         try (Node node = node(fragile.source())) {
             aMessageArrives(node, "vorher");
@@ -77,8 +78,9 @@ class StartTest {
     }
 
     /** Health comes from local state: a database that hangs does not make it slow. */
+    // Regression test for spring-cloud-gcp#3438
     @Test
-    void springCloudGcp3438_theStatusNeverWaitsForTheDatabase() throws InterruptedException {
+    void theStatusNeverWaitsForTheDatabase() throws InterruptedException {
         AtomicBoolean hangs = new AtomicBoolean();
         CountDownLatch open = new CountDownLatch(1);
         CountDownLatch hanging = new CountDownLatch(1);

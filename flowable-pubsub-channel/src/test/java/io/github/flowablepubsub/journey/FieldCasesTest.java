@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Reports from the field about other systems, see {@code docs/cases.md}: each number is the report's. */
+/** Reports from the field about other systems, see {@code docs/cases.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("nothing-stops-the-rest")
 class FieldCasesTest {
@@ -54,8 +54,9 @@ class FieldCasesTest {
     }
 
     /** Healthy messages for an instance that will be there in a while went to the dead-letter topic. */
+    // Regression test for camunda/connectors#4837
     @Test
-    void connectors4837_aMessageThatWaitsIsNoDeadLetter() {
+    void aMessageThatWaitsIsNoDeadLetter() {
         lab.server.createTopic("tot");
         lab.server.createSubscription("tot-sub", "tot");
         lab.channel(
@@ -81,8 +82,9 @@ class FieldCasesTest {
     }
 
     /** Two messages back to back; what waits for the second one is there only after the first one was taken. */
+    // Regression test for workflow-core#773, camunda-message-streaming#17
     @Test
-    void camundaMessageStreaming17AndWorkflowCore773_theSecondWaitsForTheSubscriptionThatTheFirstOneBrings() {
+    void theSecondWaitsForTheSubscriptionThatTheFirstOneBrings() {
         lab.channel("typen", QUICK, "{\"jsonField\": \"typ\"}");
         lab.node.deployProcess(Models.chain(
                 "nacheinander",
@@ -110,7 +112,7 @@ class FieldCasesTest {
 
     /** Flowable takes "lock not acquired" for handled: the event is dropped although nobody may start the instance. */
     @Test
-    void flowableSourceStartLock_aUniqueStartThatIsLockedElsewhereIsRetried() throws SQLException {
+    void aUniqueStartThatIsLockedElsewhereIsRetried() throws SQLException {
         lab.channel("eingang", QUICK, "{\"fixedValue\": \"eingang\"}");
         lab.node.deployProcess(Models.definitions(
                 "einmalig",
@@ -155,8 +157,9 @@ class FieldCasesTest {
     }
 
     /** A backlog of ordering keys with acks that get lost, leases that expire and messages that come again and again. */
+    // Regression test for java-pubsub#2555, java-pubsub#1889, java-pubsub#1974
     @Test
-    void javaPubsub2555And1889And1974_orderAndOnceHoldWhatever_theServiceRedelivers() {
+    void orderAndOnceHoldWhateverTheServiceRedelivers() {
         lab.channel("reihe", "{}", Lab.FIXED, SubscriptionOptions.ordered());
         int keys = 5;
         int each = 40;
@@ -187,8 +190,9 @@ class FieldCasesTest {
     }
 
     /** Small messages and more duplicates than messages: each once, and new ones are not kept waiting. */
+    // Regression test for google-cloud-java#2465
     @Test
-    void googleCloudJava2465_moreThanHalfAreDuplicates_eachMovesOnceAndNewOnesGoThrough() {
+    void moreThanHalfAreDuplicates_eachMovesOnceAndNewOnesGoThrough() {
         lab.channel("klein", "{}");
         int count = 100;
         List<String> instances = new ArrayList<>();

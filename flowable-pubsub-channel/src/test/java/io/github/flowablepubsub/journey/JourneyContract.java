@@ -140,8 +140,9 @@ abstract class JourneyContract {
         lab().server.awaitEmpty("fest-sub", Duration.ofSeconds(60));
     }
 
+    // Regression test for flowable/flowable-engine#4189
     @Test
-    void flowable4189_aMessageThatCameFirstWaitsForItsInstance() {
+    void aMessageThatCameFirstWaitsForItsInstance() {
         String id = lab().publish("fest", Models.completion("frueh", 1));
         assertThat(lab().inbox.messageInState(id, "WAITING").reason()).isEqualTo("NO_MATCH");
         String instance = lab().startOrder("auftrag-ausfuehrung", "frueh");
@@ -167,8 +168,9 @@ abstract class JourneyContract {
         assertThat(lab().tasks(kept)).isEqualTo(1);
     }
 
+    // Regression test for camunda/camunda#11410, camunda/camunda#2795
     @Test
-    void camunda11410_aMessageWhoseTimeToLiveIsOverIsParked() {
+    void aMessageWhoseTimeToLiveIsOverIsParked() {
         String id = lab().publish("kurz", Models.completion("niemand", 1));
         InboxTable.Row row = lab().inbox.messageInState(id, "PARKED");
         assertThat(row.reason()).isEqualTo("NO_MATCH");

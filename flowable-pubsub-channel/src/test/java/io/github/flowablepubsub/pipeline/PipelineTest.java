@@ -228,8 +228,9 @@ class PipelineTest {
     }
 
     /** Also an error that no parser should throw leaves no message unanswered. */
+    // Regression test for java-pubsub#637, java-pubsub#24
     @Test
-    void javaPubsub637And24_anErrorInAnAppsOwnPartIsAckedAndRetried() {
+    void anErrorInAnAppsOwnPartIsAckedAndRetried() {
         String id = publish("fehler");
         await().untilAsserted(() ->
                 assertThat(lab.inbox.messageInState(id, "OPEN").reason()).isEqualTo("INFRASTRUCTURE_FAILED"));

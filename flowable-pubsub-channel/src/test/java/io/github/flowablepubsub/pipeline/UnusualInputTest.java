@@ -71,17 +71,19 @@ class UnusualInputTest {
         lab.close();
     }
 
+    // Regression test for camunda/connectors#2750, spring-cloud-gcp#887, spring-cloud-gcp#1579
     @ParameterizedTest
     @MethodSource("io.github.flowablepubsub.pipeline.UnusualInput#all")
-    void connectors2750AndSpringCloudGcp887And1579_anUnusualMessageIsKeptAndTenGoodOnesGoThrough(UnusualInput input) {
+    void anUnusualMessageIsKeptAndTenGoodOnesGoThrough(UnusualInput input) {
         InboxTable.Row row = keptAmongGoodOnes(input);
         assertThat(row.state()).as(row.toString()).isEqualTo(input.state());
         assertThat(row.reason()).as(row.toString()).isEqualTo(input.reason());
     }
 
+    // Regression test for camunda/connectors#2750
     @ParameterizedTest
     @MethodSource("io.github.flowablepubsub.pipeline.UnusualInput#allowedEitherWay")
-    void connectors2750_inputThatMayOrMayNotBeReadIsKeptToo(UnusualInput input) {
+    void inputThatMayOrMayNotBeReadIsKeptToo(UnusualInput input) {
         InboxTable.Row row = keptAmongGoodOnes(input);
         assertThat(row.reason()).as(row.toString()).isIn("UNREADABLE", "NO_MATCH", "NO_CORRELATION_VALUE");
     }

@@ -66,8 +66,9 @@ class LongTransactionTest {
      * All that were finished, of whatever key, and then many of one key; what the database knows about the table is as new as
      * it can be: that nothing waits and nothing is open makes every index of such rows look small.
      */
+    // Regression test for riverqueue/river#59
     @Test
-    void riverqueueRiver59_deadRowsBehindALongTransactionMakeNoClaimDearer() throws SQLException {
+    void deadRowsBehindALongTransactionMakeNoClaimDearer() throws SQLException {
         deliver("warm");
         Costs before = deliver("before");
         try (Connection other = database.source().getConnection();

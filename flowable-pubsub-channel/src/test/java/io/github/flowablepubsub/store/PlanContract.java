@@ -173,15 +173,17 @@ abstract class PlanContract {
     }
 
     /** The claim locks one row of its own table, whatever is due. */
+    // Regression test for db-scheduler#441
     @Test
-    void dbScheduler441_withManyDueRowsAClaimLocksOneRowAndALookReadsOnePage() {
+    void withManyDueRowsAClaimLocksOneRowAndALookReadsOnePage() {
         assertGrowsByNoMoreThan(20, "lock");
         // two states, at most a page of each, and each row once in the index and once in the table
         assertThat(cost(full, "due")).isLessThanOrEqualTo(cost(few, "due") + 5L * PAGE);
     }
 
+    // Regression test for graphile/worker#240, graphile/worker#558
     @Test
-    void graphileWorker240And558_aClaimDoesNotGrowWithTheBacklogOfItsKeyNorOfOthers() {
+    void aClaimDoesNotGrowWithTheBacklogOfItsKeyNorOfOthers() {
         assertGrowsByNoMoreThan(20, "head of a free key");
         assertGrowsByNoMoreThan(20, "head of a busy key");
         assertGrowsByNoMoreThan(20, "head behind many held back");

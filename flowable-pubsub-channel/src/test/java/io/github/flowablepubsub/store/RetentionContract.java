@@ -38,8 +38,9 @@ interface RetentionContract {
         return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
+    // Regression test for eventuate-tram-core#46
     @Test
-    default void eventuateTramCore46_bodiesAreClearedAndRowsRemovedWhenTheirTimeIsOverButNeverOthers() {
+    default void bodiesAreClearedAndRowsRemovedWhenTheirTimeIsOverButNeverOthers() {
         ChannelId channel = bench().newChannel();
         long done = bench().stored(channel, "done", "done", "e");
         long parked = bench().stored(channel, "parked", "parked", "e");

@@ -62,8 +62,9 @@ class ConsumerStatusTest {
         Awaitility.await("message " + auftragId).atMost(Duration.ofSeconds(40)).until(() -> lab.tasks(instance) == 1);
     }
 
+    // Regression test for camunda/connectors#8148
     @Test
-    void connectors8148_aMissingSubscriptionShowsAndItsCreationHeals() {
+    void aMissingSubscriptionShowsAndItsCreationHeals() {
         LogLines lines = new LogLines();
         lab.server.createTopic("spaet");
         lab.node.deployEvents(Map.of("s.channel", Models.channel("spaet", "spaet-sub", "{}", Lab.FIXED, "")));
@@ -83,8 +84,9 @@ class ConsumerStatusTest {
                 .contains("spaet", "NOT_FOUND", "create the subscription");
     }
 
+    // Regression test for spring-cloud-gcp#4566
     @Test
-    void springCloudGcp4566_aRevokedPermissionShowsAndHeals() {
+    void aRevokedPermissionShowsAndHeals() {
         lab.channel("recht", "{}");
         aMessageArrives("recht", "vorher");
         runs("recht");

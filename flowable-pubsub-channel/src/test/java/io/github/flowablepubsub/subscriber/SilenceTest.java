@@ -67,8 +67,9 @@ class SilenceTest {
         return server.stats(SUB).streamsOpened();
     }
 
+    // Regression test for google-cloud-java#4205
     @Test
-    void googleCloudJava4205_aStreamThatDeliversNothingIsReplaced() {
+    void aStreamThatDeliversNothingIsReplaced() {
         publish();
         stored();
         server.muteStreams(SUB);

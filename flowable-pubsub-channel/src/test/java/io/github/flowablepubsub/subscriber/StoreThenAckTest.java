@@ -111,13 +111,15 @@ class StoreThenAckTest {
         Lab.eventually("each once", () -> tasks() == 50);
     }
 
+    // Regression test for spring-attic/spring-cloud-gcp#2615
     @Test
-    void springCloudGcp2615_nothingIsAckedWhileTheDatabaseRefusesInserts() {
+    void nothingIsAckedWhileTheDatabaseRefusesInserts() {
         outage(() -> fragile.refuse(FragileSource::storesMessages, new SQLException("gone", "08006")));
     }
 
+    // Regression test for spring-attic/spring-cloud-gcp#2074
     @Test
-    void springCloudGcp2074_nothingIsAckedWhenTheCommitFails() {
+    void nothingIsAckedWhenTheCommitFails() {
         outage(fragile::failCommits);
     }
 
@@ -151,8 +153,9 @@ class StoreThenAckTest {
         assertThat(fragile.insertingCommits.get() - before).isBetween(5L, 400L);
     }
 
+    // Regression test for camunda/connectors#2280, spinnaker/echo#327
     @Test
-    void connectors2280AndSpinnakerEcho327_redeliveriesAreCountedAndAcked_oneRowOneEffect() {
+    void redeliveriesAreCountedAndAcked_oneRowOneEffect() {
         start();
         startOrders(0, 3);
         List<String> ids = publish(0, 3);
@@ -170,8 +173,9 @@ class StoreThenAckTest {
         assertThat(node().pubsub.consumers().get(0).duplicates()).isEqualTo(9);
     }
 
+    // Regression test for google-cloud-java#3065
     @Test
-    void googleCloudJava3065_lostAcksEndAsDuplicates() {
+    void lostAcksEndAsDuplicates() {
         start();
         startOrders(0, 5);
         server.loseAcks(SUB, true);
@@ -185,8 +189,9 @@ class StoreThenAckTest {
         assertThat(tasks()).isEqualTo(5);
     }
 
+    // Regression test for google-cloud-java#3752
     @Test
-    void googleCloudJava3752_aStopIsBoundedAndTheRestartFindsEverything() {
+    void aStopIsBoundedAndTheRestartFindsEverything() {
         start();
         startOrders(0, 50);
         List<String> ids = publish(0, 2000);

@@ -47,8 +47,9 @@ interface LifecycleContract extends Contract {
     }
 
     /** What keeps an idle stream open: the client gives it up when pings, one in 30 seconds, stay unanswered. */
+    // Regression test for google-cloud-java#14348
     @Test
-    default void googleCloudJava14348_pingOnAnIdleStreamIsAnswered() throws Exception {
+    default void pingOnAnIdleStreamIsAnswered() throws Exception {
         assumeWithout(Gap.KEEP_ALIVE_NOT_ANSWERED);
         ManagedChannel channel =
                 ManagedChannelBuilder.forTarget(endpoint()).usePlaintext().build();
