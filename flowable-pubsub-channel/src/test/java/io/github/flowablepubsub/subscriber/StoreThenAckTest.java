@@ -138,16 +138,19 @@ class StoreThenAckTest {
     }
 
     @Test
-    void aBurstIsStoredInFewTransactions_aSingleMessageAtOnce() {
+    void aBurstIsStoredInFewTransactions_aSingleMessageInItsOwn() {
         start();
         List<String> warm = publish(0, 1);
         awaitStoredOnce(warm);
         long before = fragile.insertingCommits.get();
-        long begin = System.nanoTime();
         List<String> ids = new ArrayList<>(warm);
         ids.addAll(publish(1, 1));
-        Lab.eventually("the single one", () -> inbox.rows().size() == 2);
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
+        // No other message follows, so a store that waits for a full batch fails here.
+        await("the single one")
+                .atMost(Duration.ofSeconds(10))
+                .until(() -> inbox.rows().size() == 2);
+        awaitStoredOnce(ids);
+        assertThat(fragile.insertingCommits.get() - before).isEqualTo(1);
         ids.addAll(publish(2, 2000));
         awaitStoredOnce(ids);
         assertThat(fragile.insertingCommits.get() - before).isBetween(5L, 400L);
