@@ -2,8 +2,14 @@ package io.github.flowablepubsub.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +19,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.JavaFileObject;
+import javax.tools.JavaFileObject.Kind;
+import javax.tools.SimpleJavaFileObject;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 /** The source files of all modules. */
@@ -54,12 +64,56 @@ class SourceFilesTest {
                     assertThat(types.keySet())
                             .as("%s names %s", guide, named.group())
                             .contains(type);
-                    assertThat(types.get(type))
-                            .as("%s names %s", guide, named.group())
-                            .contains(named.group(2) == null ? "" : named.group(2));
+                    if (named.group(2) != null) {
+                        assertThat(declares(types.get(type), named.group(2)))
+                                .as("%s names %s", guide, named.group())
+                                .isTrue();
+                    }
                 }
             }
         }
+    }
+
+    @Test
+    void aMentionIsNotADeclaration() {
+        String source =
+                """
+                /** See the class Comment. */
+                enum Reason {
+                    FIRST(Wording.OURS);
+                    private enum Wording {}
+                    static final String MESSAGES = ErrorText.SEPARATOR;
+                    int backOff() { return called(); }
+                }
+                """;
+        assertThat(List.of("FIRST", "Wording", "MESSAGES", "backOff")).allMatch(name -> declares(source, name));
+        assertThat(List.of("Comment", "ErrorText", "OURS", "back", "called")).noneMatch(name -> declares(source, name));
+    }
+
+    /** Returns whether the source declares a type, method, field or constant of this name. Nothing is resolved. */
+    private static boolean declares(String source, String name) {
+        JavaFileObject file = new SimpleJavaFileObject(URI.create("string:///Source.java"), Kind.SOURCE) {
+            @Override
+            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+                return source;
+            }
+        };
+        JavacTask task =
+                (JavacTask) ToolProvider.getSystemJavaCompiler().getTask(null, null, null, null, null, List.of(file));
+        try {
+            return task.parse().iterator().next().getTypeDecls().stream().anyMatch(type -> declares(type, name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean declares(Tree tree, String name) {
+        if (tree instanceof ClassTree type) {
+            return type.getSimpleName().contentEquals(name)
+                    || type.getMembers().stream().anyMatch(member -> declares(member, name));
+        }
+        return (tree instanceof MethodTree method && method.getName().contentEquals(name))
+                || (tree instanceof VariableTree field && field.getName().contentEquals(name));
     }
 
     private static List<Path> sources() {
