@@ -8,6 +8,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -158,8 +159,13 @@ class KilledNodeTest {
             orders().forEach(order -> working.startOrder(order, 0));
             orders().forEach(order -> setting.publish(order, 0));
             await().until(() -> setting.database.count("FLW_PUBSUB_INBOX", "REASON_ = 'IN_WORK'") == ORDERS);
-            setting.node("other", CrashNode.Role.RELAY.sweeping(Duration.ofMillis(100)));
-            await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
+            AtomicInteger laneLocks = new AtomicInteger();
+            setting.node("other", CrashNode.Role.RELAY.sweeping(Duration.ofMillis(100)), call -> {
+                if (call.done() && call.isStatement("from flw_pubsub_lane", "skip locked")) {
+                    laneLocks.incrementAndGet();
+                }
+            });
+            await("the other node to try the locked lanes").until(() -> laneLocks.get() >= 3 * ORDERS);
             bothLook.countDown();
             await().pollInterval(Duration.ofMillis(1)).until(() -> {
                 // A parked thread may go on at any time. One that waits for the other node must not.

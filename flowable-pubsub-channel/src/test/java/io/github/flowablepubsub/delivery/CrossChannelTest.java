@@ -135,7 +135,9 @@ public class CrossChannelTest {
                 lab.publish("beginne", "{\"auftragId\": \"langsam\"}");
             }
             ledger.begun.await();
-            await().pollDelay(Duration.ofSeconds(1)).until(() -> true); // the other threads have taken the others
+            await("the other four to lose the race")
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> lab.inbox.rows("LAST_ERROR_ like '%LostRaceException%'").size() == 4);
             String other = lab.publish("andere", Models.completion("w1", 1));
             await().atMost(Duration.ofSeconds(10)) // the slow start gives up after 20
                     .until(() -> lab.inbox.messageInState(other, "DONE") != null);

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
@@ -85,8 +86,10 @@ class LaneQueueTest {
     void aRefillIsDueWhenAChannelWithFewLanesMakesProgress() throws InterruptedException {
         queue.offer(A);
         queue.offer(B);
+        CompletableFuture<Thread> waiter = new CompletableFuture<>();
         CompletableFuture<Void> fewer = CompletableFuture.runAsync(
                 () -> {
+                    waiter.complete(Thread.currentThread());
                     try {
                         queue.awaitRefill(Set.of(CHANNEL), Duration.ofMinutes(1));
                     } catch (InterruptedException e) {
@@ -94,7 +97,7 @@ class LaneQueueTest {
                     }
                 },
                 threads);
-        TimeUnit.MILLISECONDS.sleep(100); // it waits by then
+        await().until(() -> waiter.join().getState() == Thread.State.TIMED_WAITING);
         assertThat(fewer).isNotDone();
         queue.take();
         queue.visited(CHANNEL, InboxDelivery.Visit.PROGRESS);

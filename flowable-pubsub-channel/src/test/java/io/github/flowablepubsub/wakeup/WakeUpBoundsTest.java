@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +31,15 @@ class WakeUpBoundsTest {
     private final Database database = TestDatabase.H2.create();
     private final InboxTable inbox = new InboxTable(database);
     private final PubSubServer server = PubSubServer.start();
-    private final Node node =
-            Node.start(database, Node.settings(server.endpoint()).setSweepInterval(Duration.ofHours(1)));
+    private final AtomicInteger laneLocks = new AtomicInteger();
+    private final Node node = Node.start(
+            database,
+            Node.settings(server.endpoint()).setSweepInterval(Duration.ofHours(1)),
+            configuration -> configuration.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> {
+                if (call.done() && call.isStatement("from flw_pubsub_lane", "skip locked")) {
+                    laneLocks.incrementAndGet();
+                }
+            })));
 
     @BeforeEach
     void deploy() {
@@ -69,10 +78,11 @@ class WakeUpBoundsTest {
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("select * from FLW_PUBSUB_LANE where ORDER_KEY_ = 'frueh' for update");
+            int before = laneLocks.get();
             node.engine
                     .getRuntimeService()
                     .startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "frueh"));
-            await().pollDelay(Duration.ofMillis(500)).until(() -> true); // several tries, all in vain
+            await("several failed attempts to lock the lane").until(() -> laneLocks.get() >= before + 3);
             // Open, if it was still being looked at for the first time when the instance came.
             assertThat(inbox.rows("STATE_ in ('WAITING', 'OPEN')")).hasSize(1);
             other.rollback();
@@ -97,7 +107,7 @@ class WakeUpBoundsTest {
         // A few may have matched in the same moment and lost the race: parked as SUBSCRIPTION_GONE.
         await().until(() ->
                 inbox.rows("STATE_ in ('WAITING', 'PARKED') and ATTEMPTS_ >= 2").size() == MANY - 1);
-        await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
-        assertThat(inbox.rows("ATTEMPTS_ > 2")).isEmpty();
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(inbox.rows("ATTEMPTS_ > 2")).isEmpty());
     }
 }
