@@ -10,6 +10,11 @@
   <name>Flowable Pub/Sub channel: plugin for any Flowable engine</name>
   <description>The channel type pubsub for any Flowable engine</description>
 
+  <properties>
+    <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
+    <groups>any() | none()</groups>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.cloud</groupId>
@@ -237,7 +242,7 @@
             </goals>
             <configuration>
               <forkCount>1</forkCount>
-              <groups>alone</groups>
+              <groups>alone &amp; (${groups})</groups>
               <excludedGroups>${tests.excluded}</excludedGroups>
             </configuration>
           </execution>

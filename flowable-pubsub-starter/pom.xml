@@ -10,6 +10,11 @@
   <name>Flowable Pub/Sub channel: Spring Boot starter</name>
   <description>Spring Boot starter for the Pub/Sub channel of Flowable</description>
 
+  <properties>
+    <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
+    <groups>any() | none()</groups>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.flowablepubsub</groupId>
@@ -235,28 +240,32 @@
             <classpathDependencyExclude>${other-line.app-engine}-api</classpathDependencyExclude>
             <classpathDependencyExclude>${other-line.app-engine}-spring</classpathDependencyExclude>
           </classpathDependencyExcludes>
-          <!-- The channel's failure and outage tests, on SpringBootHost. -->
-          <dependenciesToScan>
-            <dependency>io.github.flowablepubsub:flowable-pubsub-channel:test-jar</dependency>
-          </dependenciesToScan>
-          <includes>
-            <include>**/starter/*Test.java</include>
-            <include>**/quickstart/*Test.java</include>
-            <include>**/BacklogTest.java</include>
-            <include>**/DatabaseOutageTest.java</include>
-            <include>**/DefinitionFilesTest.java</include>
-            <include>**/DirectOutageTest.java</include>
-            <include>**/DuplicateCountTest.java</include>
-            <include>**/FailuresTest.java</include>
-            <include>**/HarmfulMessageTest.java</include>
-            <include>**/LongOutageTest.java</include>
-            <include>**/MessageKeysRecoveryTest.java</include>
-            <include>**/OldestFirstPostgresTest.java</include>
-            <include>**/OtherSchemaTest.java</include>
-            <include>**/SlowStepsTest.java</include>
-            <include>**/StoreThenAckTest.java</include>
-          </includes>
         </configuration>
+        <executions>
+          <!-- The channel's failure and outage tests, on SpringBootHost. -->
+          <execution>
+            <id>spring-boot</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <dependenciesToScan>
+                <dependency>io.github.flowablepubsub:flowable-pubsub-channel:test-jar</dependency>
+              </dependenciesToScan>
+              <groups>spring-boot &amp; (${groups})</groups>
+              <includes>
+                <include>**/*Test.java</include>
+              </includes>
+              <!-- JUnit loads a class to read its tags. These need test libraries that this module lacks. -->
+              <excludes>
+                <exclude>**/architecture/*</exclude>
+                <exclude>**/reading/*</exclude>
+                <exclude>**/GeneratedFilesTest.java</exclude>
+                <exclude>**/*PropertyTest.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

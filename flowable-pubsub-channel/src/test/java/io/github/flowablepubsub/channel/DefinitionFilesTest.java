@@ -6,8 +6,10 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("spring-boot")
 class DefinitionFilesTest {
 
     /** Spring Boot deploys like this at each start. */

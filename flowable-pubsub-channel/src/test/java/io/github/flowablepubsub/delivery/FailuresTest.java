@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Deliveries that fail: what is the process's fault, what the infrastructure's, what a race. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("rejection-is-an-outcome")
+@Tag("spring-boot")
 class FailuresTest {
 
     private static final String QUICK = "\"retry\": {\"initialDelay\": \"PT0.05S\", \"maxDelay\": \"PT0.2S\"%s}";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * MariaDB has its default {@code max_allowed_packet} of 16 MB; it ends the connection of whoever sends more.
  */
 @Tag("nothing-stops-the-rest")
+@Tag("spring-boot")
 public class HarmfulMessageTest {
 
     /** Near to the most that Pub/Sub takes. */

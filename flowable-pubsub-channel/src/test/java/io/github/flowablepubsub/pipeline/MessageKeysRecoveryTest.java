@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A failure of the node costs no message its keys, and a message that was stored without keys gets them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("safe-before-ack")
+@Tag("spring-boot")
 class MessageKeysRecoveryTest {
     private static final String POLICY =
             "{\"deduplication\": {\"key\": \"correlationKey\"}, \"retry\": {\"initialDelay\": \"PT0.05S\", \"giveUpAfter\": \"PT0S\"}}";

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** A backlog that is longer than one page of the sweep. */
 @Tag("once")
 @Tag("one-at-a-time")
+@Tag("spring-boot")
 class BacklogTest {
     private static final int MESSAGES = 700;
 

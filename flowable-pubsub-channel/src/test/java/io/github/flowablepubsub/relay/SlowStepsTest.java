@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Synchronous steps that hang, as when a service that they call does not answer. */
 @Tag("once")
 @Tag("nothing-stops-the-rest")
+@Tag("spring-boot")
 class SlowStepsTest {
     private final PubSubServer server = PubSubServer.start();
     private final Database database = TestDatabase.H2.create();

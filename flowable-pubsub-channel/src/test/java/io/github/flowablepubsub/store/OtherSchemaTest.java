@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Flowable looks for a table in every schema unless it is given one. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("spring-boot")
 class OtherSchemaTest {
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** {@code DUPLICATES_} tells an operator how often a message came again. */
 @Tag("once")
 @Tag("safe-before-ack")
+@Tag("spring-boot")
 public class DuplicateCountTest {
 
     @ParameterizedTest

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** The database is away for longer than messages are kept in hand. */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("safe-before-ack")
+@Tag("spring-boot")
 class LongOutageTest {
 
     private static final String SUB = "abgeschlossen-sub";

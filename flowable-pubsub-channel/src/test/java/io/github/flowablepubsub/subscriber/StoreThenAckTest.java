@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("safe-before-ack")
 @Tag("always-somewhere")
+@Tag("spring-boot")
 class StoreThenAckTest {
 
     private static final String SUB = "abgeschlossen-sub";
