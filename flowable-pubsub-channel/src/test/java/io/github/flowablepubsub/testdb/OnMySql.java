@@ -2,7 +2,11 @@ package io.github.flowablepubsub.testdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Constructor;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -18,6 +22,10 @@ public final class OnMySql implements ExecutionCondition, InvocationInterceptor,
 
     private static final AtomicBoolean ACTIVE = new AtomicBoolean();
     private static final AtomicBoolean USED = new AtomicBoolean();
+
+    /** The build redirects {@code System.err} to a file, but shows the standard error of the process. */
+    private static final PrintStream CONSOLE =
+            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
 
     /** Of the MySQL server, while such a class runs. */
     static Optional<String> url() {
@@ -35,7 +43,7 @@ public final class OnMySql implements ExecutionCondition, InvocationInterceptor,
         }
         String reason = context.getDisplayName()
                 + " is skipped: no mysqld on the PATH. Install MySQL 8.4, or set MYSQLD to the program";
-        System.out.println(reason);
+        CONSOLE.println(reason);
         return ConditionEvaluationResult.disabled(reason);
     }
 

@@ -63,8 +63,8 @@ class LongStepTest {
                         System.getProperty("java.class.path"),
                         BillingNode.class.getName(),
                         "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + database)
-                .redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.INHERIT)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(Path.of("target", "billing-node.log").toFile()))
                 .start();
         assertThat(killed.waitFor()).isEqualTo(1);
         server.stop();
