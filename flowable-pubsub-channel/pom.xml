@@ -231,7 +231,7 @@
             <configuration>
               <!-- The same on every machine, and with short ones at the end: no fork waits for a long one. -->
               <runOrder>reversealphabetical</runOrder>
-              <excludedGroups>alone,${tests.excluded}</excludedGroups>
+              <excludedGroups>alone,${tests.excluded},${tests.extended}</excludedGroups>
             </configuration>
           </execution>
           <!-- Those that stop nodes, fill the machine or look at the clock have it for themselves. -->
@@ -243,7 +243,7 @@
             <configuration>
               <forkCount>1</forkCount>
               <groups>alone &amp; (${groups})</groups>
-              <excludedGroups>${tests.excluded}</excludedGroups>
+              <excludedGroups>${tests.excluded},${tests.extended}</excludedGroups>
             </configuration>
           </execution>
         </executions>

@@ -70,6 +70,8 @@
         <configuration>
           <!-- Most tests wait for deadlines, each with a topic of its own: all at once. -->
           <forkCount>1</forkCount>
+          <!-- This module is built first, also when -Dtest names a test of another one. -->
+          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("once")
+@Tag("extended")
 class EmulatorKeepAliveTest {
 
     /** Responds to the first request of a stream only, as an emulator before 0.8.32 with one message does. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What looking up a plain message costs with few and with many instances that wait for it, in PostgreSQL's buffers. */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("flat-cost")
+@Tag("extended")
 class MessageCostTest {
 
     private static final String INDEX = "CREATE INDEX PUBSUB_VARIABLE_TEXT ON ACT_RU_VARIABLE USING HASH (TEXT_)";

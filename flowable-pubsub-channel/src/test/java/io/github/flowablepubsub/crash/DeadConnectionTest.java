@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Guarantee "seen", for connections that stay open and carry nothing. */
 @Tag("once")
 @Tag("seen")
+@Tag("extended")
 class DeadConnectionTest {
     @Test
     void aDeadConnectionIsReportedAndRebuiltWhileASilentOneStaysUp() throws IOException {

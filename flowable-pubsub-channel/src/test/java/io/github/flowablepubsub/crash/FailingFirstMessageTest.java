@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** gruelbox/transaction-outbox#788: a failing first message, or a slow call, freezes its own key at most. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
 class FailingFirstMessageTest {
 
     private static final int OTHERS = 30;

@@ -68,6 +68,7 @@ class KilledNodeTest {
     }
 
     @Tag("once")
+    @Tag("extended")
     @Test
     void storedButNotAckedIsRecognisedWhenItComesAgain() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
@@ -93,6 +94,7 @@ class KilledNodeTest {
     }
 
     @Tag("once")
+    @Tag("extended")
     @Test
     void notStoredComesAgain() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
@@ -119,6 +121,7 @@ class KilledNodeTest {
 
     /** A process that takes all memory kills its node. Each attempt must count, or the message kills one node after the other. */
     @Tag("nothing-stops-the-rest")
+    @Tag("extended")
     @Test
     void aNodeThatDiesInTheMiddleOfAProcessCountsAsItsFailure() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("alone") // with the machine for itself, see the pom
+@Tag("extended")
 class TwoAppsTest {
 
     private static final int ORDERS = Integer.getInteger("apps.orders", 300);

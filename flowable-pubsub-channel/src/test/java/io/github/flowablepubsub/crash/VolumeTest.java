@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("alone") // with the machine for itself, see the pom
+@Tag("extended")
 class VolumeTest {
 
     private static final int ORDERS = Integer.getInteger("crash.orders", 100);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("once")
 @ExtendWith(OnMySql.class)
+@Tag("extended")
 class OldestFirstMySqlTest extends OldestFirstContract {
 
     OldestFirstMySqlTest() {

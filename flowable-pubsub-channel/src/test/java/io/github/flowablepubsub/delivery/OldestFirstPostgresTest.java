@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("once")
 @Tag("spring-boot")
+@Tag("extended")
 class OldestFirstPostgresTest extends OldestFirstContract {
     OldestFirstPostgresTest() {
         super(TestDatabase.POSTGRES);

@@ -29,6 +29,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 
 /** Generated models and interleavings end as {@link SequentialReference} does. More cases: {@code -Djqwik.tries.default=2000}. */
 @Tag("one-at-a-time")
+@Tag("extended")
 class OrderingPropertyTest {
     private static final List<String> EVENTS = List.of("a", "b", "c", "d");
     private static final String START = "start";

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("once")
+@Tag("extended")
 class OrdersPostgresTest extends OrdersContract {
     @Override
     TestDatabase kind() {

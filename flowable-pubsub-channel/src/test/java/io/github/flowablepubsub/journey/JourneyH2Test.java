@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.journey;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class JourneyH2Test extends JourneyContract {
 
     JourneyH2Test() {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("once")
 @Tag("one-at-a-time")
 @Tag("spring-boot")
+@Tag("extended")
 class BacklogTest {
     private static final int MESSAGES = 700;
 

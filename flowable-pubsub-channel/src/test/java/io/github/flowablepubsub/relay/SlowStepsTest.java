@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("once")
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
+@Tag("extended")
 class SlowStepsTest {
     private final PubSubServer server = PubSubServer.start();
     private final Database database = TestDatabase.H2.create();

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("one-transaction")
+@Tag("extended")
 class DeadlockTest {
 
     private static final int ORDERS = 100;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("flat-cost")
+@Tag("extended")
 class LongTransactionTest {
 
     private static final int FINISHED = 3_000;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Guarantee "seen": the client library reconnects for ever and says nothing, so that the consumer has to. */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("seen")
+@Tag("extended")
 class ConnectionTest {
 
     private static final String SUB = "abgeschlossen-sub";

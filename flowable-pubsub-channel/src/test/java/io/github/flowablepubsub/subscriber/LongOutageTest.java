@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("safe-before-ack")
 @Tag("spring-boot")
+@Tag("extended")
 class LongOutageTest {
 
     private static final String SUB = "abgeschlossen-sub";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("once")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("seen")
+@Tag("extended")
 class SilenceTest {
 
     private static final String SUB = "c-sub";

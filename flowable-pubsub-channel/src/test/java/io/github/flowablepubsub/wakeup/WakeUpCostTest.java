@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("flat-cost")
+@Tag("extended")
 class WakeUpCostTest {
 
     private static final int FEW = 16;

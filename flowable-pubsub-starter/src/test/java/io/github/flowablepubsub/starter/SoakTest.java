@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code soak.messages}, {@code soak.faults} and {@code soak.seed}.
  */
 @Tag("once")
+@Tag("extended")
 class SoakTest {
     private static final int PER_ORDER = 10;
 

@@ -19,6 +19,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Runs the models of docs/long-steps.md. */
 @Tag("once")
+@Tag("extended")
 class LongStepTest {
 
     private static final int POSITIONS = 3200;
