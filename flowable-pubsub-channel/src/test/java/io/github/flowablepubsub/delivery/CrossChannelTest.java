@@ -137,7 +137,10 @@ public class CrossChannelTest {
             ledger.begun.await();
             await("the other four to lose the race")
                     .atMost(Duration.ofSeconds(10))
-                    .until(() -> lab.inbox.rows("LAST_ERROR_ like '%LostRaceException%'").size() == 4);
+                    .until(() -> lab.inbox
+                                    .rows("LAST_ERROR_ like '%LostRaceException%'")
+                                    .size()
+                            == 4);
             String other = lab.publish("andere", Models.completion("w1", 1));
             await().atMost(Duration.ofSeconds(10)) // the slow start gives up after 20
                     .until(() -> lab.inbox.messageInState(other, "DONE") != null);

@@ -65,7 +65,8 @@ class LongStepTest {
                         BillingNode.class.getName(),
                         "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + database)
                 .redirectErrorStream(true)
-                .redirectOutput(Redirect.appendTo(Path.of("target", "billing-node.log").toFile()))
+                .redirectOutput(
+                        Redirect.appendTo(Path.of("target", "billing-node.log").toFile()))
                 .start();
         assertThat(killed.waitFor()).isEqualTo(1);
         server.stop();
