@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("once")
 @Tag("safe-before-ack")
 @Tag("spring-boot")
+@Tag("extended")
 public class DuplicateCountTest {
 
     @ParameterizedTest
