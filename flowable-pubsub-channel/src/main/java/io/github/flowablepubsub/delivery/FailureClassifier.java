@@ -5,23 +5,38 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what kind of failure a delivery came to. An app can have its own, by {@code PubSubSettings} or as a Spring bean, for
- * instance to retry without limit while a service is away that its processes call. Asked on relay threads, several at once,
- * after everything was rolled back and outside any transaction; it must not block.
+ * Decides whether a failed delivery counts as a race, an infrastructure failure or a failure of the process, and so how
+ * it is retried. Register one as a Spring bean or with {@code PubSubSettings.setFailureClassifier}.
+ *
+ * <p>It is called after the rollback, outside any transaction and on several threads at once, so it must be thread safe
+ * and must not block. This example retries without a limit while a service is unavailable:
+ *
+ * <pre>{@code
+ * FailureClassifier billingOutage = failure -> {
+ *     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+ *         if (cause instanceof BillingUnavailableException) {
+ *             return FailureKind.INFRASTRUCTURE;
+ *         }
+ *     }
+ *     return null;
+ * };
+ * }</pre>
  */
 @FunctionalInterface
 public interface FailureClassifier {
 
     /**
-     * Judges. An exception out of it is logged, and {@link #standard()} decides.
+     * Classifies the failure of a delivery attempt. May be called more than once for one failure. If it throws, the
+     * exception is logged and {@link #standard()} decides.
      *
-     * @param failure as it came out of the engine's command: look along its causes, Flowable wraps them
-     * @return null to leave it to {@link #standard()}
+     * @param failure the exception as the engine's command threw it; inspect its causes, because Flowable wraps
+     *     exceptions
+     * @return the kind of failure, or null to let {@link #standard()} decide
      */
     @Nullable
     FailureKind classify(Throwable failure);
 
-    /** The table in {@code docs/failures.md}. */
+    /** Returns the built-in classifier, which applies the rules in {@code docs/failures.md} and never returns null. */
     static FailureClassifier standard() {
         return DatabaseFailures::kind;
     }

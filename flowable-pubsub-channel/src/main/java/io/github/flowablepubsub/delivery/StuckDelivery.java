@@ -5,8 +5,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A delivery on this node that has taken longer than {@code flowable.pubsub.relay.stuck-after}.
+ * A delivery on this node that has been running for longer than {@code flowable.pubsub.relay.stuck-after}.
  *
- * @param activity where its process was when that was noticed; null if it was in none
+ * @param message the message that is being delivered
+ * @param activity the activity that the process was executing when the delay was noticed; null if there was none
+ * @param running how long the delivery has been running
+ * @param thread name of the thread that runs the delivery
  */
 public record StuckDelivery(InboxEvent.Message message, @Nullable String activity, Duration running, String thread) {}

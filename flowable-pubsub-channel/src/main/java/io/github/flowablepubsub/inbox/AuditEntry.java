@@ -4,13 +4,19 @@ import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator did. It never holds a body, and outlives the message's row.
+ * One operator action in the audit trail. It never contains a body, and outlives the message's row.
  *
- * @param actor null if unknown, as for a dead-letter job that was moved
- * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code PAUSE}, {@code RESUME} or {@code RETRY_SEND}
- * @param why the operator's reason
+ * @param id id of the entry; later entries have larger ids
+ * @param at time of the action
+ * @param actor the operator; null if unknown, as for a dead-letter job that was moved
+ * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code PAUSE},
+ *     {@code RESUME} or {@code RETRY_SEND}
+ * @param why the operator's reason; null if none was given
  * @param detail what the action applied to, such as the previous state
- * @param row id of the message's row
+ * @param channel key of the channel
+ * @param channelTenant tenant of the channel; empty if it has none
+ * @param row id of the message's row; null for an action on a channel or a send
+ * @param instance id of the instance that the action affected; null if there is none
  */
 public record AuditEntry(
         Long id,

@@ -1,11 +1,17 @@
 package io.github.flowablepubsub.inbox;
 
-/** Identity of a deployed channel, as rows keep it. */
+/**
+ * The identity of a deployed channel, which stays the same across versions of its definition.
+ *
+ * @param key key of the channel definition
+ * @param tenantId tenant of the channel definition; empty if it has none
+ */
 public record ChannelId(String key, String tenantId) {
 
-    /** Lock rows of unique starts hang on it; no channel can have this key. */
+    /** The pseudo-channel that owns the lock rows of unique starts. No real channel can have this key. */
     public static final ChannelId UNIQUE_STARTS = new ChannelId("#unique-start", "");
 
+    /** Returns the channel's key, followed by its tenant if it has one. */
     @Override
     public String toString() {
         return tenantId.isEmpty() ? key : key + " (tenant " + tenantId + ")";

@@ -1,11 +1,14 @@
 package io.github.flowablepubsub.inbox;
 
-/** Whose fault a failed delivery is; everything that it had done was rolled back. */
+/** The kind of a failed delivery, which decides how it is retried. The delivery is always rolled back completely. */
 public enum FailureKind {
-    /** Another transaction was faster: tried again at once, a few times, then as {@link #INFRASTRUCTURE}. */
+    /** Another transaction was faster. Retried at once a few times, then treated as {@link #INFRASTRUCTURE}. */
     RACE,
-    /** Database, connection, lock or pool: retried with back-off, without limit. */
+    /** The database, a connection, a lock or the pool failed. Retried with exponential backoff, without a limit. */
     INFRASTRUCTURE,
-    /** The process's own code or data: retried with back-off, given up after {@code policy.retry.giveUpAfter}. */
+    /**
+     * The process's own code or data failed. Retried with exponential backoff, and parked after
+     * {@code policy.retry.giveUpAfter}.
+     */
     PROCESS
 }

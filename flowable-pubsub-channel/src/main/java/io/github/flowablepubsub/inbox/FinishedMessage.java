@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A message for an {@link ArchiveHook}. Its content is read on demand, so that a batch of large messages fits in memory. */
+/**
+ * A {@code DONE} or {@code DISCARDED} message as an {@link ArchiveHook} gets it. Body and attributes are read on
+ * demand, so that a batch of large messages fits in memory. Read them on the hook's thread, before the hook returns.
+ */
 public final class FinishedMessage {
 
     private final InboxMessage message;
@@ -15,17 +18,25 @@ public final class FinishedMessage {
         this.session = session;
     }
 
-    /** Everything but body and attributes. */
+    /** Returns the message's row without body and attributes. Still usable after the hook has returned. */
     public InboxMessage message() {
         return message;
     }
 
-    /** The body as it was received. Each call reads it from the database. */
+    /**
+     * Reads the message's body from the database, anew on each call.
+     *
+     * @throws IllegalStateException if the archive hook has already returned
+     */
     public byte[] body() {
         return content().body();
     }
 
-    /** The Pub/Sub attributes. Each call reads them from the database. */
+    /**
+     * Reads the message's Pub/Sub attributes from the database, anew on each call.
+     *
+     * @throws IllegalStateException if the archive hook has already returned
+     */
     public Map<String, String> attributes() {
         return content().attributeMap();
     }
@@ -43,7 +54,11 @@ public final class FinishedMessage {
         session = null;
     }
 
-    /** @deprecated use {@link #message()} */
+    /**
+     * Returns the message's row in the form that earlier releases used.
+     *
+     * @deprecated use {@link #message()}
+     */
     @Deprecated
     public RetentionMapper.FinishedRow row() {
         return new RetentionMapper.FinishedRow(
@@ -65,6 +80,7 @@ public final class FinishedMessage {
                 message.finishedBy());
     }
 
+    /** Returns the channel, row id and message id, without any content. */
     @Override
     public String toString() {
         return message.describe();

@@ -2,13 +2,18 @@ package io.github.flowablepubsub.inbox;
 
 import java.util.List;
 
-/** @deprecated use {@code PubSubSettings.setStoreHooks} and {@code setArchiveHooks} */
+/**
+ * A store hook and an archive hook, in the form that earlier releases took.
+ *
+ * @deprecated use {@code PubSubSettings.setStoreHooks} and {@code setArchiveHooks}
+ */
 @Deprecated
 public record Hooks(StoreHook store, ArchiveHook archive) {
 
+    /** Hooks that do nothing. */
     public static final Hooks NONE = new Hooks(StoreHook.NONE, ArchiveHook.NONE);
 
-    /** Several of each, called in order. */
+    /** Combines several store hooks and archive hooks into one of each, which calls them in list order. */
     public static Hooks of(List<StoreHook> store, List<ArchiveHook> archive) {
         StoreHook storeAll = (messages, connection) -> {
             for (StoreHook hook : store) {

@@ -13,38 +13,46 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message brought, as its row keeps it: readable, and not a byte is lost. Gone, and empty, once it was cleared.
+ * The body and attributes of a message as its row stores them: as text where possible, and without losing a byte. Both
+ * are empty after retention has cleared them.
  *
- * @param text the body, null when it is not valid UTF-8 or has NUL characters
- * @param bytes the body, null when {@code text} holds it
- * @param attributes Pub/Sub attributes as a JSON object, sorted by name
+ * @param text the body as text; null if it is stored as bytes, as when it is not valid UTF-8 or has NUL characters
+ * @param bytes the body as bytes; may be null if {@code text} holds it
+ * @param attributes the Pub/Sub attributes as a JSON object, sorted by name
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared, and copying a body of 10 MB is not free
+@SuppressWarnings("ArrayRecordComponent") // the array is never compared, and copying a body of 10 MB is costly
 public record InboxContent(@Nullable String text, byte @Nullable [] bytes, String attributes) {
 
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
-    /** Of a message as it came from Pub/Sub. */
+    /**
+     * Creates the content of a message, with the body as text if it is valid UTF-8 without NUL characters, and as bytes
+     * otherwise.
+     */
     public static InboxContent of(byte[] body, Map<String, String> attributes) {
         return Utf8.isWellFormed(body) && Bytes.indexOf(body, (byte) 0) < 0
                 ? new InboxContent(new String(body, StandardCharsets.UTF_8), null, json(attributes))
                 : raw(body, attributes);
     }
 
-    /** The same with the body as bytes: every database takes it. */
+    /**
+     * Creates the content of a message with the body as bytes, which every database accepts. The array is not copied.
+     */
     public static InboxContent raw(byte[] body, Map<String, String> attributes) {
         return new InboxContent(null, body, json(attributes));
     }
 
-    /** The writer escapes NUL characters, but not lone surrogates, which databases refuse, too. */
+    /** Writes attributes as JSON. Gson escapes NUL characters, but not lone surrogates, which databases also refuse. */
     private static String json(Map<String, String> attributes) {
         return LONE_SURROGATE
                 .matcher(GSON.toJson(new TreeMap<>(attributes)))
                 .replaceAll(found -> "\\\\u" + Integer.toHexString(found.group().charAt(0)));
     }
 
-    /** The body as it came. */
+    /**
+     * Returns the bytes of the body; empty if it was cleared. The array may be this record's own, so do not change it.
+     */
     public byte[] body() {
         if (bytes != null) {
             return bytes;
@@ -52,13 +60,13 @@ public record InboxContent(@Nullable String text, byte @Nullable [] bytes, Strin
         return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The attributes as they came; none when their column was emptied by hand. */
+    /** Parses the Pub/Sub attributes into a map; empty if their column was emptied by SQL. */
     public Map<String, String> attributeMap() {
         Map<String, String> map = GSON.fromJson(attributes, new TypeToken<>() {});
         return map == null ? Map.of() : map;
     }
 
-    /** The message, to read it. */
+    /** Combines this content with a message's metadata into the input of a channel's pipeline. */
     public Incoming incoming(String messageId, @Nullable String orderingKey, OffsetDateTime publishedAt) {
         return new Incoming(body(), attributeMap(), messageId, orderingKey, publishedAt);
     }

@@ -9,14 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects messages. Null matches everything; all else has to fit. A filter of states, of a correlation key, or of channel
- * and message id is found by an index; the rest is compared row by row, among those of the states.
+ * Selects inbox messages for queries and bulk operations. A message must meet all criteria; a null criterion matches
+ * every message. Immutable: start from {@link #UNFINISHED} or {@link #PARKED} and use the {@code with} methods.
  *
- * @param states at least one; default: those that are not finished
- * @param channelKey key of the channel definition, or {@value #ANY_CHANNEL} for all: a change of many messages has to say so
- * @param correlationKey as {@code CORRELATION_KEY_} has it: the value, or {@code a=1,b=2}
- * @param olderThan received at least so long ago, by the database's clock
- * @param errorText a part of {@code LAST_ERROR_}, in upper or lower case
+ * <p>States, a correlation key, and a channel with a message id are found by an index. Other criteria are compared row
+ * by row, among the rows in the given states.
+ *
+ * @param states at least one state
+ * @param channelKey key of the channel definition, or {@value #ANY_CHANNEL} for all channels; bulk operations refuse
+ *     null
+ * @param correlationKey the key as stored in {@code CORRELATION_KEY_}: the value, or {@code a=1,b=2} for several
+ *     parameters
+ * @param olderThan minimum time since the message was received, by the database's clock
+ * @param errorText text that {@code LAST_ERROR_} contains, ignoring case
  */
 public record InboxFilter(
         List<MessageState> states,
@@ -29,10 +34,10 @@ public record InboxFilter(
         @Nullable Duration olderThan,
         @Nullable String errorText) {
 
-    /** Stands for all channels. */
+    /** The channel key that selects all channels explicitly, as bulk operations require. */
     public static final String ANY_CHANNEL = "*";
 
-    /** Messages that are open, wait or are parked. */
+    /** Selects all open, waiting and parked messages. */
     public static final InboxFilter UNFINISHED = new InboxFilter(
             List.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED),
             null,
@@ -44,10 +49,14 @@ public record InboxFilter(
             null,
             null);
 
-    /** Messages that need a human. */
+    /** Selects all parked messages. */
     public static final InboxFilter PARKED = UNFINISHED.withStates(List.of(MessageState.PARKED));
 
-    /** Refuses a filter without a state, and a negative age. */
+    /**
+     * Creates a filter with an unmodifiable copy of the states.
+     *
+     * @throws IllegalArgumentException if there is no state, or {@code olderThan} is negative
+     */
     public InboxFilter {
         if (states.isEmpty()) {
             throw new IllegalArgumentException("A filter of inbox messages names no state; allowed: one or more of "
@@ -60,20 +69,32 @@ public record InboxFilter(
         states = List.copyOf(EnumSet.copyOf(states));
     }
 
-    /** The same, of these states. */
+    /**
+     * Returns a copy of this filter that selects the given states in place of the current ones.
+     *
+     * @throws IllegalArgumentException if the collection is empty
+     */
     public InboxFilter withStates(Collection<MessageState> others) {
         return with(others, channelKey, reason, correlationKey);
     }
 
-    /** The same, of channels with this key, of any tenant. */
+    /**
+     * Returns a copy of this filter that selects channels with the given key, or all with {@link #ANY_CHANNEL}. The
+     * tenant criterion is unchanged.
+     */
     public InboxFilter withChannel(String key) {
         return with(states, key, reason, correlationKey);
     }
 
+    /** Returns a copy of this filter that selects messages with the given reason. */
     public InboxFilter withReason(Reason other) {
         return with(states, channelKey, other, correlationKey);
     }
 
+    /**
+     * Returns a copy of this filter that selects messages with the given correlation key: the value, or
+     * {@code a=1,b=2}.
+     */
     public InboxFilter withCorrelationKey(String key) {
         return with(states, channelKey, reason, key);
     }
@@ -84,7 +105,7 @@ public record InboxFilter(
                 List.copyOf(some), channel, channelTenantId, why, eventKey, key, messageId, olderThan, errorText);
     }
 
-    /** Whether the channel does not count. */
+    /** Returns whether this filter accepts every channel key. */
     public boolean anyChannel() {
         return channelKey == null || channelKey.equals(ANY_CHANNEL);
     }
@@ -94,7 +115,7 @@ public record InboxFilter(
         return olderThan == null ? null : TimeUnit.MICROSECONDS.convert(olderThan);
     }
 
-    /** As a LIKE pattern: special characters of the text stand for themselves. */
+    /** Returns the error text as a LIKE pattern, with its wildcards escaped by {@code !}. */
     @Nullable
     String errorPattern() {
         return errorText == null
@@ -102,20 +123,32 @@ public record InboxFilter(
                 : "%" + errorText.toLowerCase(Locale.ROOT).replaceAll("([!%_])", "!$1") + "%";
     }
 
-    /** @deprecated use {@link #withStates(Collection)} */
+    /**
+     * Returns a copy of this filter that selects the given states.
+     *
+     * @deprecated use {@link #withStates(Collection)}
+     */
     @Deprecated
     public InboxFilter withStates(MessageState... others) {
         return with(List.of(others), channelKey, reason, correlationKey);
     }
 
-    /** @deprecated use the constructor */
+    /**
+     * Returns a copy of this filter with the given channel key and tenant; null matches all.
+     *
+     * @deprecated use the constructor
+     */
     @Deprecated
     public InboxFilter withChannel(@Nullable String channelKey, @Nullable String channelTenantId) {
         return new InboxFilter(
                 states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
     }
 
-    /** @deprecated use the constructor */
+    /**
+     * Returns a copy of this filter with the given event key, correlation key and message id; null matches all.
+     *
+     * @deprecated use the constructor
+     */
     @Deprecated
     public InboxFilter withKeys(
             @Nullable String eventKey, @Nullable String correlationKey, @Nullable String messageId) {
@@ -123,14 +156,22 @@ public record InboxFilter(
                 states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
     }
 
-    /** @deprecated use the constructor */
+    /**
+     * Returns a copy of this filter with the given minimum age; null matches all.
+     *
+     * @deprecated use the constructor
+     */
     @Deprecated
     public InboxFilter withOlderThan(@Nullable Duration olderThan) {
         return new InboxFilter(
                 states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
     }
 
-    /** @deprecated use the constructor */
+    /**
+     * Returns a copy of this filter with the given error text; null matches all.
+     *
+     * @deprecated use the constructor
+     */
     @Deprecated
     public InboxFilter withErrorText(@Nullable String errorText) {
         return new InboxFilter(

@@ -5,21 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unfinished messages by channel, state and reason.
+ * The counts of unfinished messages by channel, state and reason.
  *
- * @param groups the largest first
- * @param complete false when a state has more than {@value #LIMIT} messages, of which only so many were counted
+ * @param groups the counts, largest first
+ * @param complete false if a state has {@value #LIMIT} messages or more, so that counts may be too low
  */
 public record InboxGroups(List<Group> groups, boolean complete) {
 
-    /** Of each state no more messages are counted. */
+    /** The maximum number of messages that are counted for one channel and state. */
     public static final int LIMIT = 100_000;
 
     /**
-     * Messages of one channel that are in the same state for the same reason.
+     * The messages of one channel that are in the same state for the same reason.
      *
-     * @param oldest when the first of them was received
-     * @param newest id of the last one
+     * @param reason the name of a {@link Reason}, or whatever was written by SQL; null if there is none
+     * @param messages number of messages
+     * @param oldest when the oldest of them was received
+     * @param newest row id of the newest of them
      */
     public record Group(
             String channelKey,
@@ -30,15 +32,21 @@ public record InboxGroups(List<Group> groups, boolean complete) {
             OffsetDateTime oldest,
             Long newest) {
 
+        /** Returns the key and tenant of the group's channel. */
         public ChannelId channel() {
             return new ChannelId(channelKey, channelTenantId);
         }
     }
 
-    /** Messages that came within one hour and are in the same state now. */
+    /**
+     * The messages that were received within one hour and are now in the same state.
+     *
+     * @param begin start of the hour
+     * @param messages number of messages
+     */
     public record Hour(OffsetDateTime begin, MessageState state, Long messages) {}
 
-    /** Messages in this state. */
+    /** Returns the number of counted messages in a state, over all channels and reasons. */
     public long in(MessageState state) {
         return groups.stream()
                 .filter(group -> group.state() == state)

@@ -5,18 +5,29 @@ import org.apache.ibatis.annotations.AutomapConstructor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as its row stands, without body and attributes, for people who look after it. The component order is the column
- * order of {@link OperatorMapper}.
+ * A snapshot of a message's inbox row, without body and attributes.
  *
- * @param reason why; the name of a {@link Reason}, or whatever a person has written there
- * @param attempts look-ups so far, counted anew when it begins to fail; 0 means new, or repaired
- * @param nextAttempt when it is looked at again, null for now or not by itself
- * @param expiresAt end of its time to live, null while it has none
- * @param waitingSince first look-up of this wait, null when it does not wait
- * @param alarmedAt when it raised the alarm of {@code policy.buffer.alarmAfter}, null while it has not
- * @param finishedBy who repaired, parked or discarded it by hand, null when nobody did
- * @param error what happened last; see {@link Reason#withoutPayload}
- * @param jobId id of its dead-letter job, null when it has none
+ * @param id id of the row, by which {@code PubSubInboxService} finds the message
+ * @param channelTenantId tenant of the channel; empty if it has none
+ * @param tenantId tenant of the event; empty if it has none
+ * @param messageId the Pub/Sub message id
+ * @param eventKey key of the event; null if it could not be read
+ * @param correlationKey the correlation value, or {@code a=1,b=2} for several parameters; null if there is none
+ * @param orderKey the key of its {@link Lane}, selected by {@code policy.order}
+ * @param orderingKey the Pub/Sub ordering key; null if there is none
+ * @param reason why it is in its state: the name of a {@link Reason}, or whatever was written by SQL
+ * @param attempts delivery attempts so far, counted anew when it begins to fail; 0 if it is new or was just retried
+ * @param duplicates how many duplicates of it were received
+ * @param nextAttempt time of the next delivery attempt; null if it is due now, or none is scheduled
+ * @param expiresAt end of its time to live; null while it has none
+ * @param failedSince when its deliveries began to fail; null if they do not
+ * @param waitingSince first delivery attempt of the current wait; null if it does not wait
+ * @param alarmedAt when it raised the alert of {@code policy.buffer.alarmAfter}; null if it has not
+ * @param finishedBy the operator who changed it; null if none did
+ * @param error details of what happened last. May quote the body; see {@link Reason#withoutPayload}
+ * @param cleared whether retention has cleared its body and attributes
+ * @param jobId id of its dead-letter job; null if it has none
+ * @param now the database's time when the row was read
  */
 public record InboxMessage(
         Long id,
@@ -46,10 +57,11 @@ public record InboxMessage(
         @Nullable String jobId,
         OffsetDateTime now) {
 
+    /** Creates a snapshot from all columns of a row. MyBatis maps them by position, in the order of the components. */
     @AutomapConstructor
     public InboxMessage {}
 
-    /** Without a job. */
+    /** Creates a snapshot of a message that has no dead-letter job. */
     public InboxMessage(
             Long id,
             String channelKey,
@@ -105,37 +117,45 @@ public record InboxMessage(
                 now);
     }
 
+    /** Returns the key and tenant of the channel that received the message. */
     public ChannelId channel() {
         return new ChannelId(channelKey, channelTenantId);
     }
 
+    /** Returns the lane in which the message is ordered with others of its key. */
     public Lane lane() {
         return new Lane(channel(), orderKey);
     }
 
-    /** What a change of it is guarded by. */
+    /**
+     * Returns the version of the row that this snapshot shows. Pass it to {@code PubSubInboxService} to change the
+     * message.
+     */
     public Seen seen() {
         return new Seen(id, state, attempts, nextAttempt);
     }
 
-    /** Whether it waits only for what is before it. */
+    /** Returns whether the message waits only because an older message of its key goes first. */
     public boolean heldBack() {
         return state == MessageState.WAITING && Reason.HELD_BACK.name().equals(reason);
     }
 
-    /** How operators find it: channel, row and message. */
+    /** Returns the channel, row id and message id as one text for logs. */
     public String describe() {
         return "channel " + channel() + ", row " + id + ", message " + messageId;
     }
 
     /**
-     * A row as somebody saw it. What changed since then is not overwritten.
+     * The version of a row that a caller has read, for optimistic locking. A change is refused if the row differs from
+     * it.
      *
-     * @param nextAttempt that was seen: a repair sets it anew, so one that was repaired and has failed again is another. Only a
-     *     repair by SQL that leaves {@code NEXT_ATTEMPT_} as it was, unlike the README's, can't be told
+     * @param id id of the row
+     * @param nextAttempt every retry sets it anew, which distinguishes a message that was retried and has failed again.
+     *     Only a retry by SQL that leaves {@code NEXT_ATTEMPT_} unchanged, unlike the documented statement, goes
+     *     unnoticed
      */
     public record Seen(long id, MessageState state, int attempts, @Nullable OffsetDateTime nextAttempt) {
-        /** The next attempt for statements: microseconds since 1970, or -1 for none. */
+        /** Returns the time of the next attempt in microseconds since 1970, or -1 if there is none. */
         public long micros() {
             return nextAttempt == null ? -1 : MicrosTypeHandler.micros(nextAttempt);
         }

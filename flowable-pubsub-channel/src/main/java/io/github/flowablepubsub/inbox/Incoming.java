@@ -5,11 +5,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to read, from Pub/Sub or from its row: the same both times.
+ * A message as a channel's pipeline reads it. It is identical whether it comes from Pub/Sub or from its inbox row.
  *
- * @param attributes Pub/Sub attributes, among them what the client library puts there
+ * @param attributes the Pub/Sub attributes, including those that the client library adds
+ * @param orderingKey the Pub/Sub ordering key; null if there is none
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared, so the array's identity equality does no harm
 public record Incoming(
         byte[] body,
         Map<String, String> attributes,

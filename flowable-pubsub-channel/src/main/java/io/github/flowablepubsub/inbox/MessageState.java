@@ -3,20 +3,23 @@ package io.github.flowablepubsub.inbox;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** States of an inbox row, with the one table of allowed transitions. */
+/** The state of an inbox message, stored in {@code STATE_}. {@link #successors()} defines the allowed transitions. */
 public enum MessageState {
-    /** To be correlated at {@code NEXT_ATTEMPT_}. */
+    /** The message is due for delivery at {@code NEXT_ATTEMPT_}. */
     OPEN,
-    /** No subscription yet, or behind a message that waits for one; looked at again at {@code NEXT_ATTEMPT_}. */
+    /** The message has no active receiver yet, or is held back by an older message of its key. */
     WAITING,
-    /** Needs a human; never expires. */
+    /** The message needs an operator, and never expires. */
     PARKED,
-    /** Correlated. Final. */
+    /** The message was delivered. This state is final. */
     DONE,
-    /** Dropped on purpose, with a reason. Final. */
+    /** The message was dropped on purpose, by the channel or by an operator. This state is final. */
     DISCARDED;
 
-    /** States that a row in this state may change to. {@code OPEN} to {@code OPEN} is a retry. */
+    /**
+     * Returns the states to which a message in this state may change; empty for a final state. {@code OPEN} to
+     * {@code OPEN} is a retry.
+     */
     public Set<MessageState> successors() {
         return switch (this) {
             case OPEN -> EnumSet.allOf(MessageState.class);
@@ -26,12 +29,15 @@ public enum MessageState {
         };
     }
 
-    /** Whether the relay has no more work with a row in this state. */
+    /**
+     * Returns whether a message in this state gets no further delivery attempt by itself: it is done, discarded or
+     * parked.
+     */
     public boolean isOutOfQueue() {
         return this == DONE || this == DISCARDED || this == PARKED;
     }
 
-    /** Refuses a transition that the table does not have. */
+    /** Throws {@code IllegalStateException} unless {@link #successors()} allows the transition. */
     void requireSuccessor(MessageState to, long rowId) {
         if (!successors().contains(to)) {
             throw new IllegalStateException("Inbox row " + rowId + " can't change from " + this + " to " + to

@@ -6,12 +6,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to store. Its keys are frozen from here on; null where they can't be read.
+ * A message that is being stored, as a {@link StoreHook} gets it. Its keys were read once, on receipt.
  *
- * @param bodyHash SHA-256 of the body; where header payload counts for its deduplication key the second half is of that
- * @param dedupKey by which it is the same as another message; null when it has none
- * @param reason why it is parked, or discarded by its filter, as soon as it is stored; null when it is to be delivered
- * @param error what a person should read then
+ * @param tenantId tenant of the event; empty if it has none
+ * @param messageId the Pub/Sub message id
+ * @param eventKey key of the event; null if it could not be read
+ * @param correlationKey the correlation value, or {@code a=1,b=2} for several parameters; null if there is none
+ * @param orderKey the key of its {@link Lane}
+ * @param bodyHash the result of {@link #hash}, which distinguishes a duplicate from a conflict
+ * @param orderingKey the Pub/Sub ordering key; null if there is none
+ * @param dedupKey its value for {@code policy.deduplication.key}; null if it has none
+ * @param reason why it is parked or filtered out on arrival; null if it is to be delivered
+ * @param error details of the reason, for operators; may quote the body
  */
 public record NewMessage(
         ChannelId channel,
@@ -29,15 +35,20 @@ public record NewMessage(
         @Nullable String error) {
 
     /**
-     * Begins the deduplication key of an event that has an id. The id alone decides: an event that is published again may have another
-     * body, as its job evaluates the parameters anew.
+     * The prefix of a deduplication key that is an event id. The id alone identifies a duplicate: a republished event
+     * may have another body, because its job evaluates the parameters again.
      */
     public static final String EVENT_ID_KEY = "event id ";
 
-    /** 128 bits, which are enough to tell bodies apart. */
+    /** Hex digits of half a SHA-256 hash: 128 bits, which are enough to tell bodies apart. */
     private static final int HALF_HASH = 32;
 
-    /** Makes its {@link #bodyHash}, of its body and of the headers that another message with its key should have, too. */
+    /**
+     * Computes the {@link #bodyHash} of a message: the SHA-256 of the body in hex. If there are headers, the second
+     * half comes from their hash.
+     *
+     * @param headers the header fields that a duplicate must also have, as one text; empty if there are none
+     */
     public static String hash(byte[] body, String headers) {
         String hash = Keys.sha256(body);
         return headers.isEmpty()
@@ -46,12 +57,12 @@ public record NewMessage(
                         + Keys.sha256(headers.getBytes(StandardCharsets.UTF_8)).substring(HALF_HASH);
     }
 
-    /** Whether the message with this {@link #bodyHash} has the same body, whatever its headers. */
+    /** Returns whether the message with the given {@link #bodyHash} has the same body as this one, ignoring headers. */
     boolean hasBodyOf(@Nullable String otherHash) {
         return otherHash != null && bodyHash.regionMatches(0, otherHash, 0, HALF_HASH);
     }
 
-    /** The same message with other keys. */
+    /** Returns a copy with another message id, deduplication key, reason and error. */
     NewMessage with(String id, @Nullable String key, @Nullable Reason why, @Nullable String text) {
         return new NewMessage(
                 channel,
@@ -69,6 +80,10 @@ public record NewMessage(
                 text);
     }
 
+    /**
+     * Returns the state in which the message is stored: {@code OPEN} without a reason, {@code DISCARDED} if it was
+     * filtered out, otherwise {@code PARKED}.
+     */
     public MessageState state() {
         if (reason == Reason.FILTERED) {
             return MessageState.DISCARDED;
@@ -76,40 +91,61 @@ public record NewMessage(
         return reason == null ? MessageState.OPEN : MessageState.PARKED;
     }
 
+    /** Returns the lane in which the message is ordered with others of its key. */
     public Lane lane() {
         return new Lane(channel, orderKey);
     }
 
-    /** The Pub/Sub attributes. */
+    /** Returns the Pub/Sub attributes, parsed anew on each call. */
     public Map<String, String> attributeMap() {
         return content.attributeMap();
     }
 
-    /** @deprecated use {@link #channel()} */
+    /**
+     * Returns the key of the message's channel.
+     *
+     * @deprecated use {@link #channel()}
+     */
     @Deprecated
     public String channelKey() {
         return channel.key();
     }
 
-    /** @deprecated use {@link #channel()} */
+    /**
+     * Returns the tenant of the message's channel; empty if it has none.
+     *
+     * @deprecated use {@link #channel()}
+     */
     @Deprecated
     public String channelTenantId() {
         return channel.tenantId();
     }
 
-    /** @deprecated use {@link #content()} */
+    /**
+     * Returns the message's body.
+     *
+     * @deprecated use {@link #content()}
+     */
     @Deprecated
     public Payload payload() {
         return new Payload(content.text(), content.bytes());
     }
 
-    /** @deprecated use {@link #content()} */
+    /**
+     * Returns the Pub/Sub attributes as a JSON object.
+     *
+     * @deprecated use {@link #content()}
+     */
     @Deprecated
     public String attributes() {
         return content.attributes();
     }
 
-    /** @deprecated use {@link #reason()} and {@link #error()} */
+    /**
+     * Returns the description of the message's deduplication conflict; null if it has none.
+     *
+     * @deprecated use {@link #reason()} and {@link #error()}
+     */
     @Deprecated
     public @Nullable String conflict() {
         return reason == Reason.DUPLICATE_CONFLICT ? error : null;

@@ -6,78 +6,89 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a row is in its state; stored in {@code REASON_}. Each says what to fix if the message is parked for it. At the receipt {@code
- * MessageConverter} and {@code MessageStore} find a reason, at a delivery {@code Correlator}; {@code Decision} says what becomes of the
- * row then.
+ * The reason why an inbox message is in its state, stored in {@code REASON_}. {@link #advice} explains each reason to
+ * operators. Later releases may add reasons.
  */
 public enum Reason {
-    /** No subscription matches, until its time to live ends. */
+    /** No subscription matches the message. It waits until its time to live ends. */
     NO_MATCH(
             Wording.OURS,
             "Nobody waited for this message in time.",
             "Check whether its instance ended, never started, or has another key."),
-    /** A receiver, or the process definition of a start, is suspended; woken by its activation. */
+    /**
+     * A receiver, or the process definition that the message would start, is suspended. The message waits for the
+     * activation.
+     */
     SUSPENDED(Wording.OURS, "Its receiver was suspended.", "Activate it."),
-    /** Waits behind an older message of the same event and order key that waits; not looked up while it is held back. */
+    /** An older message with the same order key goes first. No delivery is attempted meanwhile. */
     HELD_BACK(Wording.MAY_QUOTE, "It was held back by an older message with its key.", "Check that message."),
-    /** More receivers than the cardinality allows. */
+    /** More receivers match than {@code policy.cardinality} allows. */
     AMBIGUOUS(
             Wording.OURS,
             "Several tokens or instances wait for this message.",
             "Remove all but one, or choose the receiver."),
-    /** Body or event key can't be read. */
+    /** The body, the event key or a field can't be read. */
     UNREADABLE(
             Wording.MAY_QUOTE,
             "The message can't be read.",
             "Edit it, or fix the publisher, the channel or the event definition."),
-    /** The registry knows no event definition of this key (yet). */
+    /** No event definition with the message's event key is deployed yet. */
     NO_EVENT_DEFINITION(Wording.OURS, "Nothing is deployed for this event.", "Deploy its event definition."),
     /** The event has correlation parameters, and all are absent, null or blank. */
     NO_CORRELATION_VALUE(
             Wording.OURS,
             "The message has no correlation value.",
             "Edit it, or have the publisher send a corrected message."),
-    /** The same deduplication key as an earlier message, but another event, header field or body. */
+    /** An earlier message has the same deduplication key, but another event, header field or body. */
     DUPLICATE_CONFLICT(
             Wording.OURS,
             "An earlier message has the same deduplication key and different content.",
             "Compare the two: a retry delivers this one as well."),
-    /** Its channel has the messages of a dead-letter topic, which arrive parked. */
+    /** The message was parked on arrival because of {@code policy.parking.onArrival}, as for a dead-letter topic. */
     DEAD_LETTERED(
             Wording.OURS,
             "Pub/Sub dead-lettered the message.",
             "Find out why its consumer nacked it: a retry delivers it here."),
-    /** Flowable's unique start: an instance with this correlation exists already. */
+    /** The message would trigger a unique start, but an instance with its correlation values already exists. */
     UNIQUE_INSTANCE_EXISTS(Wording.MAY_QUOTE, "The instance that it would start exists.", "It can be discarded."),
-    /** The channel's event filter dropped it. */
+    /** The channel's event filter dropped the message. */
     FILTERED(Wording.MAY_QUOTE, "The channel's filter drops it.", "It can be discarded."),
-    /** The process's own code threw; everything was rolled back. */
+    /** The process's own code threw an exception, and the delivery was rolled back. */
     PROCESS_FAILED(
             Wording.MAY_QUOTE,
             "The process failed on every delivery attempt, and was rolled back.",
             "Fix the process or what it calls."),
-    /** Database, connection, lock or optimistic locking; retried without limit. */
+    /** The database, a connection or a lock failed. The delivery is retried without a limit. */
     INFRASTRUCTURE_FAILED(Wording.MAY_QUOTE, "The database failed during delivery.", "Check that it is available."),
-    /** Its process has worked on it for a second or more. Found by the next delivery, its node has died over it. */
+    /**
+     * A delivery has been running for a second or more. If the next attempt finds this reason, the node died during
+     * that delivery.
+     */
     IN_WORK(Wording.MAY_QUOTE, "The node died during delivery.", "Check whether the process caused that."),
-    /** An operator took it out of the way. */
+    /** An operator parked the message. */
     PARKED_BY_OPERATOR(Wording.OURS, "An operator parked the message.", "The audit trail has the reason."),
-    /** @deprecated no delivery ends with it: a message whose receiver has moved on waits as {@link #NO_MATCH} */
+    /**
+     * The receiver moved on during the delivery; only in rows that earlier releases wrote.
+     *
+     * @deprecated no delivery ends with this reason; a message whose receiver has moved on waits as {@link #NO_MATCH}
+     */
     @Deprecated
     SUBSCRIPTION_GONE(
             Wording.MAY_QUOTE,
             "Its receiver moved on during the delivery.",
             "Check whether the instance still needs it.");
 
-    /** Who writes a row's error text. */
+    /** Whether the error text of a row with a given reason can quote the body. */
     private enum Wording {
-        /** This plugin writes all of it, and never quotes a message: everybody may read it. */
+        /** The plugin writes the whole text and never quotes the body, so every operator may read it. */
         OURS,
-        /** It may have the text of an exception, also of an earlier attempt, which may quote the message. */
+        /** The text may include an exception's message, also from an earlier attempt, which may quote the body. */
         MAY_QUOTE
     }
 
-    /** Of a delivery that failed: the exceptions' names and the activity come first, then, behind this, their messages. */
+    /**
+     * The separator in an error text. The summary before it never quotes the body; the exception messages after it may.
+     */
     public static final String MESSAGES = ErrorText.SEPARATOR;
 
     private final Wording wording;
@@ -90,22 +101,37 @@ public enum Reason {
         this.remedy = remedy;
     }
 
-    /** Finds a reason by its name; null when there is none, as plain SQL may have written anything. */
+    /**
+     * Returns the reason with the given name.
+     *
+     * @return null if the name is null or unknown, since plain SQL may have written anything
+     */
     public static @Nullable Reason named(@Nullable String name) {
         return name == null ? null : Enums.getIfPresent(Reason.class, name).orNull();
     }
 
-    /** Whether delivering failed; it is tried again until it is given up. */
+    /**
+     * Returns whether this reason stands for a failed or interrupted delivery, which is retried with exponential
+     * backoff.
+     */
     public boolean isFailure() {
         return this == PROCESS_FAILED || this == INFRASTRUCTURE_FAILED || this == IN_WORK;
     }
 
-    /** What to fix before a parked message is tried again, for people who may not know this plugin; see {@link #named}. */
+    /**
+     * Returns the {@link #cause} and the {@link #remedy} of a parked message as one text for operators.
+     *
+     * @param reason the name of a reason; a null or unknown name gives a generic text
+     */
     public static String advice(@Nullable String reason) {
         return cause(reason) + " " + remedy(reason);
     }
 
-    /** Why a message with this reason is parked. */
+    /**
+     * Returns a sentence for operators that says why a message with the given reason is parked.
+     *
+     * @param reason the name of a reason; a null or unknown name gives a generic text
+     */
     public static String cause(@Nullable String reason) {
         Reason known = named(reason);
         if (known != null) {
@@ -115,15 +141,23 @@ public enum Reason {
                 + ".";
     }
 
-    /** What to do about it. */
+    /**
+     * Returns a sentence for operators that says how to fix a message that is parked with the given reason.
+     *
+     * @param reason the name of a reason; a null or unknown name gives a generic text
+     */
     public static String remedy(@Nullable String reason) {
         Reason known = named(reason);
         return known == null ? "Find out who parked it, and why." : known.remedy;
     }
 
     /**
-     * What everybody may read of {@code LAST_ERROR_}; null when that is nothing. Exceptions of parsers, processes and drivers may
-     * quote the body, and what they said stays when the row goes on without an error of its own.
+     * Returns the part of a message's error that can't quote the body, and is safe to show or log. Exceptions of
+     * parsers, processes and drivers may quote it, and their text stays in the row until another error replaces it.
+     *
+     * @param reason the message's {@link InboxMessage#reason()}
+     * @param error the message's {@link InboxMessage#error()}
+     * @return null if no part is safe, or there is no error
      */
     public static @Nullable String withoutPayload(@Nullable String reason, @Nullable String error) {
         return Strings.emptyToNull(ErrorText.parse(reason, error).summary());
@@ -133,7 +167,14 @@ public enum Reason {
         return wording == Wording.MAY_QUOTE;
     }
 
-    /** The same, and where to find the rest: for people. */
+    /**
+     * Returns the part of a message's error that can't quote the body, followed by where to find any remainder. Never
+     * null.
+     *
+     * @param row id of the message's row
+     * @param reason the message's {@link InboxMessage#reason()}
+     * @param error the message's {@link InboxMessage#error()}
+     */
     public static String reported(long row, @Nullable String reason, @Nullable String error) {
         String shown = withoutPayload(reason, error);
         if (ErrorText.parse(reason, error).details().isEmpty()) {

@@ -3,11 +3,15 @@ package io.github.flowablepubsub.inbox;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
-/** @deprecated use {@link FinishedMessage#message()} */
+/**
+ * The enclosing type of {@link FinishedRow}, which archive hooks of earlier releases used.
+ *
+ * @deprecated use {@link FinishedMessage#message()}
+ */
 @Deprecated
 public interface RetentionMapper {
 
-    /** The components mean the same as in {@link InboxMessage}. */
+    /** The row of a finished message. Each component means what the one of that name in {@link InboxMessage} does. */
     record FinishedRow(
             Long id,
             String channelKey,

@@ -4,24 +4,37 @@ import java.sql.Connection;
 import java.util.List;
 
 /**
- * Writes business data in the transaction that stores messages. What it writes to the engine's database commits with their rows,
- * before the ack. Register it as a Spring bean or with {@code PubSubSettings.setStoreHooks}.
+ * Writes business data in the transaction that stores messages. Its writes to the engine's database commit with the
+ * inbox rows, before the ack. Register it as a Spring bean or with {@code PubSubSettings.setStoreHooks}.
  *
- * <p>It must be thread safe, and it delays the ack. After a rollback it sees the same messages again, perhaps in other batches: only
- * what it writes through the transaction happens once.
+ * <p>It must be thread safe, and it delays the ack. After a rollback it gets the same messages again, perhaps in other
+ * batches: only what it writes through the transaction happens once.
+ *
+ * <pre>{@code
+ * StoreHook receipts = (messages, connection) -> {
+ *     try (var insert = connection.prepareStatement("insert into RECEIPT (MESSAGE_ID) values (?)")) {
+ *         for (NewMessage message : messages) {
+ *             insert.setString(1, message.messageId());
+ *             insert.executeUpdate();
+ *         }
+ *     }
+ * };
+ * }</pre>
  */
 @FunctionalInterface
 public interface StoreHook {
 
-    /** Does nothing. */
+    /** A hook that writes nothing. */
     StoreHook NONE = (messages, connection) -> {};
 
     /**
-     * Called after the rows were inserted.
+     * Processes a batch of new messages, after their rows were inserted and before the commit.
      *
-     * @param messages new messages of one channel, in order and without duplicates; those with a {@link NewMessage#reason()} are parked or filtered
-     * @param connection of the running transaction; do not commit, roll back or close it
-     * @throws Exception rolls back. A database outage is retried; otherwise the batch is split, and the failing message is nacked
+     * @param messages new messages of one channel, in order and without duplicates; those with a
+     *     {@link NewMessage#reason()} are parked or filtered out
+     * @param connection the connection of the running transaction; do not commit, roll back or close it
+     * @throws Exception to roll back. A database outage is retried. Otherwise the batch is split, and the failing
+     *     message is nacked, together with later messages of its Pub/Sub ordering key
      */
     void storing(List<NewMessage> messages, Connection connection) throws Exception;
 }

@@ -4,13 +4,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription of a process or a case, as the engine has it.
+ * An event subscription of a process or a case in the engine; not a Pub/Sub subscription.
  *
  * @param configuration hash of its correlation parameters
- * @param definition key of the process definition; of a case the definition's id
- * @param instance id of the process or case instance; null for a start
- * @param execution id of the execution or plan item instance; null for a start
- * @param since when it was made, by the engine's clock
+ * @param definition key of the process definition, or id of the case definition
+ * @param instance id of the process or case instance; null for a start event
+ * @param execution id of the execution or plan item instance; null for a start event
+ * @param since when it was created, by the engine's clock
  */
 public record Subscription(
         String id,
@@ -26,7 +26,10 @@ public record Subscription(
 
     private static final int MAX_BUSINESS_KEY = 60;
 
-    /** For whoever has to decide between several. */
+    /**
+     * Returns one line that names the instance, execution and activity, so that an operator can choose between
+     * receivers.
+     */
     public String describe() {
         String key = businessKey == null ? "" : " business key " + Keys.printable(businessKey);
         String who = instance == null

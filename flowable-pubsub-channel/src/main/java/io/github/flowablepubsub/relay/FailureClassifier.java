@@ -1,10 +1,15 @@
 package io.github.flowablepubsub.relay;
 
-/** @deprecated use {@link io.github.flowablepubsub.delivery.FailureClassifier} */
+/**
+ * The failure classifier under the name that earlier releases used.
+ *
+ * @deprecated use {@link io.github.flowablepubsub.delivery.FailureClassifier}
+ */
 @Deprecated
 @FunctionalInterface
 public interface FailureClassifier extends io.github.flowablepubsub.delivery.FailureClassifier {
 
+    /** Returns the built-in classifier, which applies the rules in {@code docs/failures.md} and never returns null. */
     static FailureClassifier standard() {
         return io.github.flowablepubsub.delivery.FailureClassifier.standard()::classify;
     }

@@ -6,17 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a channel's consumer is, from local state: reading it never blocks.
+ * A snapshot of the consumer of one Pub/Sub subscription on this node. It comes from local state, so getting it never
+ * blocks.
  *
- * @param since when it began to; while it connects, when it was last connected
- * @param error why it can't receive messages; null while it runs, and while it may be connected in a moment
- * @param lastMessage when it last stored a message, null when it has not yet
- * @param stored messages stored since this node started; with {@code afterCorrelation} those that were correlated
+ * @param since when the current state began; while connecting, when the consumer was last connected
+ * @param error why it can't receive messages; null while it runs, and while it may still connect in a moment
+ * @param lastMessage when it last stored a message; null if it has not yet
+ * @param stored messages stored since this node started; with {@code afterCorrelation}, messages delivered
  * @param duplicates redeliveries acked since this node started
- * @param nacked messages given back since this node started
- * @param findings what of the subscription's settings does not fit the channel, and how to fix it; one that starts with "not checked" when they
- *     can't be read
- * @param lastStall when a silent stream was last replaced although messages were waiting for it; null for never
+ * @param nacked messages nacked since this node started
+ * @param findings settings of the subscription that do not fit the channel, each with its fix; one entry that starts
+ *     with "not checked" if the settings can't be read
+ * @param lastStall when a silent stream was last replaced although messages were waiting for it; null if never
  */
 public record ConsumerStatus(
         ChannelId channel,
@@ -31,7 +32,7 @@ public record ConsumerStatus(
         List<String> findings,
         @Nullable Instant lastStall) {
 
-    /** Of a consumer that has never stalled. */
+    /** Creates the status of a consumer that has never stalled. */
     public ConsumerStatus(
             ChannelId channel,
             String subscription,
@@ -46,21 +47,28 @@ public record ConsumerStatus(
         this(channel, subscription, state, since, error, lastMessage, stored, duplicates, nacked, findings, null);
     }
 
-    /** Whether nothing keeps it from getting messages. */
+    /** Returns whether the consumer is healthy: it has no error and is not stopped. A paused consumer is up. */
     public boolean isUp() {
         return error == null && state != State.STOPPED;
     }
 
+    /** The state of a consumer's connection to its subscription. */
     public enum State {
-        /** Has no connection, or Pub/Sub refuses it the subscription; goes on trying. */
+        /** The consumer has no connection, or Pub/Sub refuses the subscription. It keeps retrying. */
         CONNECTING,
-        /** Connected: gets what is there. */
+        /** The consumer is connected and receives messages. */
         RUNNING,
-        /** The database takes no messages, or the client library can't start; a new subscriber is started when it can. */
+        /**
+         * The database is unavailable, or the client library can't start. A new subscriber is started as soon as
+         * possible.
+         */
         RESTARTING,
-        /** Stopped with the node or the channel. */
+        /** The consumer was stopped with its node or its channel. */
         STOPPED,
-        /** Does not pull for now, on purpose; it counts as up. */
+        /**
+         * The consumer has stopped pulling on purpose, because of an operator's pause or
+         * {@code consumer.pauseAtBacklog}. It counts as up.
+         */
         PAUSED
     }
 }
