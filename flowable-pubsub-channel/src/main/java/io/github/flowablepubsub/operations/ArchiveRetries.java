@@ -28,7 +28,7 @@ final class ArchiveRetries {
     private static final Duration MAX_DELAY = Duration.ofHours(1);
     private static final int MAX_REMEMBERED = 10_000;
 
-    /** After so many failing messages in a row the hook itself is assumed to be broken. */
+    /** After this many failing messages in a row, the hook itself is assumed to be broken. */
     private static final int MAX_CONSECUTIVE_FAILURES = 10;
 
     private record Backoff(Duration delay, long endNanos) {}
@@ -47,7 +47,7 @@ final class ArchiveRetries {
         this.ticker = ticker;
     }
 
-    /** How many due rows to read so that a whole batch of them has not failed before. */
+    /** Returns how many due rows to read so that they include a whole batch that has not failed before. */
     int rowsToRead() {
         return Retention.BATCH + failedRows.size();
     }
@@ -69,7 +69,7 @@ final class ArchiveRetries {
             }
         }
         int rows = archiveOrSplit(fresh, transaction);
-        // The longest overdue first, or the same failing rows would use up every round.
+        // Retry the longest overdue first, or the same failing rows would use up every round.
         retries.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Backoff::endNanos)))
                 .forEachOrdered(retry -> archiveOrSplit(List.of(retry.getKey()), transaction));

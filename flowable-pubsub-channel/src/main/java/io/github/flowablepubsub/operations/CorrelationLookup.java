@@ -38,7 +38,7 @@ final class CorrelationLookup {
         }
     }
 
-    /** Instances that subscribe with this key: a single value, or {@code a=1,b=2}. */
+    /** Returns the instances that subscribe with a correlation key, given as a single value or as {@code a=1,b=2}. */
     List<String> subscribers(String key, int limit) {
         List<Map<String, Object>> readings = new ArrayList<>();
         parameters.forEach(name -> readings.add(Map.of(name, key)));

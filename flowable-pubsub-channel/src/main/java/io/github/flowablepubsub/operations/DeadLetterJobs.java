@@ -45,11 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows each parked message as a dead-letter job of the engine, where its policy wants one. Whoever moves the job has the message
- * tried again, whoever deletes it discards the message, in the job's own transaction.
+ * Shows each parked message as a dead-letter job of the engine, if its policy asks for one. Moving the job retries the
+ * message, and deleting it discards the message, both in the job's own transaction. Thread safe.
  *
- * <p>A message that is parked gets its job in the same transaction. What plain SQL does to a row, its job follows: every few
- * seconds the ids of both are compared, a page at a time, by any number of nodes. Thread safe.
+ * <p>A message gets its job in the transaction that parks it. To follow changes made by plain SQL, any number of nodes
+ * compare the ids of rows and jobs every few seconds, a page at a time.
  */
 @Internal
 public final class DeadLetterJobs {
@@ -59,7 +59,9 @@ public final class DeadLetterJobs {
 
     private static final Logger log = LoggerFactory.getLogger(DeadLetterJobs.class);
 
-    /** Begins the correlation id of our jobs; the row's id follows, in digits of one length that all databases order alike. */
+    /**
+     * The prefix of a job's correlation id. The row id follows, zero-padded so that all databases sort the ids alike.
+     */
     private static final String PREFIX = "flwpubsub";
 
     private static final int PAGE = 1000;
@@ -76,11 +78,12 @@ public final class DeadLetterJobs {
     private long compared;
 
     /**
-     * Makes the engine run our jobs, and report that one was deleted.
+     * Registers the handler for moved jobs and the listener for deleted ones with the engine.
      *
-     * @param showPayload whether jobs show bodies, and errors that may quote them, to whoever may see jobs
-     * @param relay hears of lanes with work, after the commit and in the committing thread; must neither block nor throw
-     * @param events hears of repaired and discarded messages, in the same way
+     * @param showPayload whether jobs show bodies, and errors that may quote them, to everyone who can see jobs
+     * @param relay is notified of lanes with work, after the commit and on the committing thread; must neither block
+     *     nor throw
+     * @param events is notified of retried and discarded messages, under the same rules as {@code relay}
      */
     public DeadLetterJobs(
             ProcessEngineConfigurationImpl engine,
@@ -99,11 +102,14 @@ public final class DeadLetterJobs {
         engine.getEventDispatcher().addEventListener(new Deleted());
     }
 
-    /** Gives a row that was just parked its job, and removes that of a row that is parked no longer, in the same transaction. */
+    /**
+     * Creates the job of a row that was just parked, or removes that of a row that no longer is, in the caller's
+     * transaction.
+     */
     public void follow(InboxSession session, long row, boolean parked) {
         DeadLetterJobEntity job = jobs().findJobByCorrelationId(correlationId(row));
         if (job != null) {
-            jobs().delete(job); // also one that is left from an earlier time, if SQL has repaired the row
+            jobs().delete(job); // also removes a stale job, left over after a retry by SQL
         }
         InboxMessage message = parked ? session.operators().message(row) : null;
         if (message != null && wantsJob(message.channel(), message.eventKey())) {
@@ -117,7 +123,10 @@ public final class DeadLetterJobs {
                 .isPresent();
     }
 
-    /** Neither with scope, category, definition nor execution: it belongs to none. */
+    /**
+     * Inserts the job of a parked message. It has no scope, category, definition or execution, because the message
+     * belongs to none.
+     */
     private void insert(InboxSession session, InboxMessage message) {
         InboxContent content = Objects.requireNonNull(session.operators().content(message.id()));
         JobText text = new JobText(message, content, showPayload, consoleUrl);
@@ -142,7 +151,10 @@ public final class DeadLetterJobs {
         jobs().insert(job);
     }
 
-    /** Of our own making: a plain engine's generator takes a second connection in the middle of a transaction. */
+    /**
+     * Generates an id without the engine's generator, which on a plain engine takes a second connection in
+     * mid-transaction.
+     */
     private static String newId() {
         return UUID.randomUUID().toString();
     }
@@ -155,7 +167,10 @@ public final class DeadLetterJobs {
         return engine.getJobServiceConfiguration().getDeadLetterJobEntityManager();
     }
 
-    /** Changes the parked row of a job that a person has moved or deleted, within the job's transaction, and tells of it afterwards. */
+    /**
+     * Changes the parked row of a job that an operator has moved or deleted, in the job's transaction, and reports the
+     * change after the commit.
+     */
     private void change(
             CommandContext context,
             String id,
@@ -177,7 +192,7 @@ public final class DeadLetterJobs {
         }
     }
 
-    /** Runs a job that a person has moved: the row is open as if it were new. */
+    /** Handles a dead-letter job that an operator has moved, by reopening its row as if the message were new. */
     private final class Moved implements JobHandler {
 
         @Override
@@ -198,7 +213,10 @@ public final class DeadLetterJobs {
         }
     }
 
-    /** Discards the message of a job that a person deletes. For other removals, ours and those of a move, the engine has other events. */
+    /**
+     * Discards the message of a job that an operator deletes. Removals by the plugin or by a move fire other engine
+     * events.
+     */
     private final class Deleted extends AbstractFlowableEngineEventListener {
 
         Deleted() {
@@ -221,14 +239,14 @@ public final class DeadLetterJobs {
             }
         }
 
-        /** A message that can't be discarded keeps its job. */
+        /** Fails the deletion if the message can't be discarded, so that it keeps its job. */
         @Override
         public boolean isFailOnException() {
             return true;
         }
     }
 
-    /** Makes the jobs that are missing, and removes those whose message is parked no longer, as after a change by plain SQL. */
+    /** Creates missing jobs, and removes those whose message is no longer parked, as after a change by plain SQL. */
     public void compare(InboxTransactions transactions) {
         int pages = 0;
         do {
@@ -236,7 +254,10 @@ public final class DeadLetterJobs {
         } while (compared > 0 && ++pages < MAX_PAGES && !Thread.currentThread().isInterrupted());
     }
 
-    /** Compares the rows behind this one and their jobs, without a lock; returns where to go on, 0 for the beginning. */
+    /**
+     * Compares one page of rows after the given id with their jobs, without locks. Returns the next cursor; 0 to start
+     * over.
+     */
     private long compare(InboxTransactions transactions, long after) {
         List<ParkedRow> rows = transactions.call(session -> session.operators().parked(after, PAGE));
         List<Long> jobs = transactions
@@ -245,7 +266,7 @@ public final class DeadLetterJobs {
                 .stream()
                 .map(id -> Long.parseLong(id.substring(PREFIX.length())))
                 .toList();
-        // Up to there both are known.
+        // Both pages are complete only up to this id.
         long end = Math.min(
                 rows.size() < PAGE ? Long.MAX_VALUE : rows.get(PAGE - 1).id(),
                 jobs.size() < PAGE ? Long.MAX_VALUE : jobs.get(PAGE - 1));
@@ -265,7 +286,10 @@ public final class DeadLetterJobs {
         return end == Long.MAX_VALUE ? 0 : end;
     }
 
-    /** One row must not keep the others from having their jobs. */
+    /**
+     * Aligns one row with its job. A failure other than the database's is only logged, so that other rows still get
+     * their jobs.
+     */
     private void align(InboxTransactions transactions, long row) {
         try {
             transactions.call(session -> align(session, row));
@@ -282,7 +306,10 @@ public final class DeadLetterJobs {
         }
     }
 
-    /** Passes by what another transaction holds. A job that a person has moved is in another of the engine's tables. */
+    /**
+     * Creates or removes one row's job, skipping what another transaction has locked. A moved job is not missing: it is
+     * in another of the engine's tables.
+     */
     private boolean align(InboxSession session, long row) {
         boolean hasJob = session.engine().lockDeadLetterJob(correlationId(row)) != null;
         InboxMessage message = session.operators().message(row);

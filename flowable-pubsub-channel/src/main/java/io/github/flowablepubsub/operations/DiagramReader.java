@@ -32,7 +32,7 @@ final class DiagramReader {
         this.tokens = tokens;
     }
 
-    /** Needs a command context. */
+    /** Reads the diagram of a running instance; empty if it has no layout. Needs a command context. */
     static Optional<Diagram> read(String instanceId) {
         var executions = CommandContextUtil.getExecutionEntityManager();
         ExecutionEntity instance = executions.findById(instanceId);

@@ -6,14 +6,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an edited message would be read, and who would match it now. It quotes the body.
+ * The result of a dry run of an edit: how the edited message would be read, and which receivers match it now. It quotes
+ * the body.
  *
  * @param problem why the edit would be refused; null if it would be accepted
+ * @param correlationKey the correlation key after the edit; null if there is none, or the edit would be refused
+ * @param events the events in the edited message; empty if the edit would be refused
  */
 public record EditPreview(@Nullable String problem, @Nullable String correlationKey, List<Event> events) {
 
     /**
-     * One event of the message.
+     * One event that the edited message would produce.
      *
      * @param fields the fields that have a value, as text
      * @param receivers up to ten matching subscriptions; one without an instance is a start event

@@ -17,7 +17,7 @@ import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which channel a group of subscriptions waits for, and for how long it may.
+ * The channel that a group of subscriptions waits for, and the time after which the wait is overdue.
  *
  * @param within null if the wait never becomes overdue
  * @param ofEvent whether the event has its own {@code expectWithin}
@@ -32,7 +32,10 @@ record Expectation(
             .thenComparing(Expectation::within, Comparator.nullsLast(Comparator.naturalOrder()))
             .thenComparing(Expectation::channel);
 
-    /** Empty if no Pub/Sub channel can bring the event. Needs a command context. */
+    /**
+     * Finds the most specific channel that can produce the awaited event; empty if there is none. Needs a command
+     * context.
+     */
     static Optional<Expectation> find(Collection<RegisteredChannel> channels, InstanceMapper.WaitGroup group) {
         return channels.stream()
                 .filter(channel -> serves(channel, group))
@@ -80,7 +83,10 @@ record Expectation(
         return new Expectation(channel.key(), awaited, optional, within, ofEvent, eventKey.equals(fixedEvent));
     }
 
-    /** A running instance subscribes at a start event only for an event sub-process. */
+    /**
+     * Returns whether the wait is at a boundary event or an event sub-process, the only start event at which a running
+     * instance subscribes.
+     */
     private static boolean isOptional(InstanceMapper.WaitGroup group) {
         if (group.processDefinition() == null || group.activity() == null) {
             return false;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a message is in its state, in words.
+ * Explains to operators why a message is in its state.
  *
  * @param channel null when this node does not know it
  * @param blocking the older message that goes first
@@ -52,7 +52,7 @@ record Explanation(
                         .anyMatch(pause -> pause.channelId().equals(message.channel()))));
     }
 
-    /** The diagnosis, with the facts of the row around it. */
+    /** Returns the diagnosis together with the facts of the row, as full sentences. */
     List<String> sentences() {
         List<String> sentences = new ArrayList<>();
         sentences.add("Message " + message.messageId() + " of channel " + message.channel() + " (row " + message.id()

@@ -4,18 +4,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of what an operator wanted of many messages.
+ * The result of a bulk retry or discard.
  *
- * @param done messages it was done to; each is committed
- * @param others messages it was not done to: they have changed meanwhile, it was refused, or their keys were in work
- * @param examples the first of those, at most {@value #MAX_EXAMPLES}
- * @param next what to go on with, null when it went through everything that fits
+ * @param done number of messages that were changed; each change is committed
+ * @param others number of messages that were not changed, because they had changed meanwhile, were refused or were busy
+ * @param examples the results of the first unchanged messages, at most {@value #MAX_EXAMPLES}
+ * @param next the cursor with which to continue; null if all matching messages were processed
  */
 public record InboxBulk(int done, int others, List<RepairResult> examples, @Nullable Long next) {
 
+    /** The maximum number of results in {@link #examples()}. */
     public static final int MAX_EXAMPLES = 20;
 
-    /** @deprecated always false, because a bulk operation does not wait for the relay; {@link #next()} says whether more is left */
+    /**
+     * Returns false, because a bulk operation does not wait for the relay.
+     *
+     * @deprecated use {@link #next()} to find out whether more messages are left
+     */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
     public boolean stalled() {

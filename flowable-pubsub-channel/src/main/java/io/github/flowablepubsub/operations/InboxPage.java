@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of messages, as one statement found them.
+ * One page of inbox messages, read by a single statement.
  *
- * @param messages in the order of their receipt, or the other way round
- * @param next what to ask for the next page with, null when this is the last one
+ * @param messages the messages in order of receipt, oldest or newest first as requested
+ * @param next the cursor for the next page; null if this is the last page
  */
 public record InboxPage(List<InboxMessage> messages, @Nullable Long next) {}

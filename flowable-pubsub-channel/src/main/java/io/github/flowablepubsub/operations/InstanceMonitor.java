@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class InstanceMonitor {
     private static final Logger log = LoggerFactory.getLogger(InstanceMonitor.class);
 
-    /** Half of the listeners' queue. Instances beyond that are counted, but get no event. */
+    /** The most overdue instances that get an event: half of the listeners' queue. Further ones are only counted. */
     private static final int MAX_TRACKED = 5000;
 
     private static final int MAX_LINES = 20;
@@ -38,7 +38,7 @@ public final class InstanceMonitor {
         this.events = events;
     }
 
-    /** Never blocks. */
+    /** Returns the result of the last check. Never blocks. */
     public InstanceStatus status() {
         return status;
     }

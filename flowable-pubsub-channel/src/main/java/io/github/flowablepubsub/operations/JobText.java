@@ -10,23 +10,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a job shows of a message: a line for lists, and a record in place of the stack trace. Values are foreign: they can
- * neither break the job's columns nor forge lines of the record.
+ * The texts of a parked message's dead-letter job: one line for lists, and a report in place of the stack trace. Values
+ * are untrusted, and are sanitized so that they can neither break the job's columns nor forge lines of the report.
  */
 record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nullable String consoleUrl) {
 
-    /** Characters of a body that a record shows. */
+    /** The most characters of a body that a job's report shows. */
     static final int MAX_BODY = 100_000;
 
     private static final Pattern LINE = Pattern.compile("(.{1,92})(?:\\s+|$)");
 
-    /** The reason code first. */
+    /** Returns the job's one-line exception message, which starts with the reason code. */
     String message() {
         String reason = row.reason() == null ? "PARKED" : row.reason();
         return plane(Keys.printable(reason) + ": " + error().replaceAll("\\s+", " "));
     }
 
-    /** Everything that is known of the message, readable. */
+    /** Returns the report that the job shows as its stack trace, with everything that is known about the message. */
     String record() {
         String rows = Stream.of(
                         line("Row", row.id()),
@@ -70,7 +70,9 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
                 .formatted(wrapped(error()), wrapped(toDo), rows, indented(Keys.text(content.attributes())), body());
     }
 
-    /** Lines that fit into the Admin UI's page, one for each of several candidates. */
+    /**
+     * Wraps text to fit the Admin UI's page, breaking at semicolons so that each candidate receiver gets its own line.
+     */
     private static String wrapped(String text) {
         return indented(text.replace("; ", ";\n")
                 .lines()
@@ -112,7 +114,7 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
         return "  " + text.replaceAll("\\R", "\n  ");
     }
 
-    /** Flowable's tables on MySQL hold the basic plane of Unicode only. */
+    /** Replaces characters outside Unicode's basic plane, which Flowable's tables on MySQL can't hold. */
     static String plane(String text) {
         return Keys.text(text).replaceAll("[^\\x{0}-\\x{FFFF}]", "\uFFFD");
     }

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who does what, and why.
+ * An operator's action with its actor and reason, validated for the audit trail.
  *
  * @param why null if the operator gave no reason
  */

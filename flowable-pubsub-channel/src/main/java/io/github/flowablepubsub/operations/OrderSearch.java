@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
 
-/** One search, within a transaction. It follows the links between keys, messages and instances, and collects what it meets. */
+/**
+ * One timeline search, within a transaction. It follows the links between keys, messages and instances, and collects
+ * what it finds.
+ */
 final class OrderSearch {
     static final int MAX_ENTRIES = 200;
     private static final int MAX_INSTANCES = 20;
@@ -87,7 +90,10 @@ final class OrderSearch {
                 messages.size() < MAX_ENTRIES && actions.size() < MAX_ENTRIES && instances.size() < MAX_INSTANCES);
     }
 
-    /** Goes one step from the direct hits. Going further would pull in every order that shares a key with any of them. */
+    /**
+     * Adds what is one link away from the direct hits. Going further would pull in every order that shares a key with
+     * any of them.
+     */
     private void addRelated() {
         Set<String> related = new LinkedHashSet<>();
         messages.values().stream()
@@ -180,7 +186,10 @@ final class OrderSearch {
         }
     }
 
-    /** MySQL refuses to compare Flowable's three-byte columns with four-byte characters. */
+    /**
+     * Makes a search text comparable with the engine's tables. MySQL refuses to compare their three-byte columns with
+     * four-byte characters.
+     */
     private String forEngineTables(String text) {
         return engine.getDatabaseType().equals("mysql") ? JobText.plane(text) : text;
     }

@@ -31,22 +31,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators do with messages: look, understand why one is where it is, and act. In Spring a bean, else from {@code
- * PubSubRuntime.inbox()}. Each call is a transaction of its own, whatever the caller has. Bulk methods use one for each message.
- * Thread safe.
+ * Lets operators query, explain and repair inbox messages, and pause channels. With Spring Boot it is a bean; otherwise
+ * get it from {@code PubSubRuntime.inbox()}. Thread safe.
  *
- * <p>Queries read no bodies and take no locks. By state they use an index, up to a page.
+ * <p>Methods block on the database, and run in transactions of their own, independent of the caller's. Bulk methods use
+ * one for each message. Queries take no locks, and those that list messages read no bodies.
  *
- * <p>A change names the message as it was seen ({@link InboxMessage#seen()}). If the message has changed since then, that is reported,
- * and nothing is overwritten. The actor is kept in the row ({@link InboxMessage#finishedBy()}), written to the audit trail, logged, and reported to listeners.
- * Without an actor, or a reason where one is needed, a change throws an {@code IllegalArgumentException}. While the message is being
- * delivered, a change waits for up to {@code 5 s}.
+ * <p>A change takes the version of the message that the caller has read, {@link InboxMessage#seen()}, and returns
+ * {@link RepairResult.NotAsSeen} if the message has changed since. It waits for up to 5 seconds while a message of the
+ * same key is being delivered. The actor is stored in {@link InboxMessage#finishedBy()} and the audit trail, logged,
+ * and reported to listeners.
  *
- * <p>If the database fails, a query throws. A change returns {@link RepairResult.Busy}, and may have been committed: look again.
+ * <p>If the database fails, a query throws a runtime exception. A change of a message returns {@link RepairResult.Busy}
+ * and may have been committed, so read the message again.
+ *
+ * <pre>{@code
+ * InboxFilter failed = InboxFilter.PARKED.withChannel("orders").withReason(Reason.PROCESS_FAILED);
+ * for (InboxMessage message : inbox.find(failed, 0, 100).messages()) {
+ *     RepairResult result = inbox.retry(message.seen(), "erika", "billing is fixed");
+ *     if (!(result instanceof RepairResult.Done)) {
+ *         log.warn("Not retried: {}", result);
+ *     }
+ * }
+ * }</pre>
  */
 public final class PubSubInboxService {
 
-    /** Messages that a page may have. */
+    /** The largest {@code limit} that a query accepts. */
     public static final int MAX_PAGE = 1000;
 
     private static final int MAX_SEARCH = 4000;
@@ -63,6 +74,7 @@ public final class PubSubInboxService {
     private final MessageEditor editor;
     private final ChannelControl control;
 
+    /** Creates the service. Not API: applications get it from {@code PubSubRuntime.inbox()}. */
     public PubSubInboxService(
             InboxTransactions transactions,
             ChannelRegistry channels,
@@ -78,19 +90,20 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Messages that fit, in the order of their receipt.
+     * Returns a page of the messages that match the filter, oldest first by receipt.
      *
-     * @param after {@link InboxPage#next()} of the page before, 0 for the first one
-     * @param limit 1 to {@value #MAX_PAGE}
+     * @param after {@link InboxPage#next()} of the previous page; 0 for the first page
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public InboxPage find(InboxFilter filter, long after, int limit) {
         return page(filter, after, false, limit);
     }
 
     /**
-     * The same, the newest first.
+     * Returns a page of the messages that match the filter, newest first by receipt.
      *
-     * @param before {@link InboxPage#next()} of the page before, {@link Long#MAX_VALUE} for the first one
+     * @param before {@link InboxPage#next()} of the previous page; {@link Long#MAX_VALUE} for the first page
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public InboxPage findNewest(InboxFilter filter, long before, int limit) {
         return page(filter, before, true, limit);
@@ -98,7 +111,7 @@ public final class PubSubInboxService {
 
     private InboxPage page(InboxFilter filter, long after, boolean newest, int limit) {
         checkLimit(limit);
-        // One more than the page may have says whether there is another page.
+        // One extra row reveals whether there is another page.
         List<InboxMessage> found =
                 transactions.call(session -> session.operators().page(filter, after, newest, limit + 1));
         return found.size() <= limit
@@ -106,19 +119,25 @@ public final class PubSubInboxService {
                 : new InboxPage(found.subList(0, limit), found.get(limit - 1).id());
     }
 
-    /** One message, by the id of its row. */
+    /** Returns the message with the given row id; empty if there is no such row. */
     public Optional<InboxMessage> get(long id) {
         return Optional.ofNullable(
                 transactions.call(session -> session.operators().message(id)));
     }
 
-    /** Body and attributes of a message, by the id of its row: whoever shows them decides who may see them. */
+    /**
+     * Returns the body and attributes of the message with the given row id; empty if there is no such row. The caller
+     * must decide who may see them.
+     */
     public Optional<InboxContent> content(long id) {
         return Optional.ofNullable(
                 transactions.call(session -> session.operators().content(id)));
     }
 
-    /** How many unfinished messages there are, by channel, state and reason; see {@link InboxGroups#LIMIT}. */
+    /**
+     * Counts the unfinished messages by channel, state and reason, up to {@link InboxGroups#LIMIT} for each channel and
+     * state.
+     */
     public InboxGroups groups() {
         List<InboxGroups.Group> groups =
                 transactions.call(session -> session.operators().groups(InboxGroups.LIMIT));
@@ -127,7 +146,7 @@ public final class PubSubInboxService {
                 .filter(state -> all.in(state) >= InboxGroups.LIMIT)
                 .toList();
         for (MessageState state : capped) {
-            // One channel's backlog must not hide the others.
+            // Count each channel separately, so that one channel's backlog does not hide the others.
             groups.removeIf(group -> group.state() == state);
             for (ChannelId channel :
                     transactions.call(session -> session.operators().channels(MAX_CHANNELS))) {
@@ -140,24 +159,40 @@ public final class PubSubInboxService {
     }
 
     /**
-     * How many messages came in each hour of the last day, by the state that they are in now; of the newest {@value
-     * InboxGroups#LIMIT}.
+     * Counts the messages received in each hour of the last day, by their current state. Only the newest
+     * {@value InboxGroups#LIMIT} messages are counted.
      */
     public List<InboxGroups.Hour> lastDay() {
         return transactions.call(session -> session.operators().lastDay(InboxGroups.LIMIT));
     }
 
-    /** Who waits for a parked message now: those among whom {@link #deliver} can choose, up to ten. */
+    /**
+     * Returns up to ten receivers that now wait for a parked message, among which {@link #deliver} can choose.
+     *
+     * @param id id of the message's row
+     * @return empty if there is no such parked message, or it can't be read
+     */
     public List<Subscription> candidates(long id) {
         return repair.candidates(id);
     }
 
-    /** Why a message is where it is, and what to do next: a sentence each, none without such a row. Never quotes the body. */
+    /**
+     * Explains in full sentences why a message is in its state, and what to do next. Never quotes the body.
+     *
+     * @param id id of the message's row
+     * @return empty if there is no such row
+     */
     public List<String> explain(long id) {
         return explanation(id).map(Explanation::sentences).orElse(List.of());
     }
 
-    /** The short form of {@link #explain}: cause and next step. */
+    /**
+     * Returns the cause of a message's state and the next step, as a short form of {@link #explain}. Never quotes the
+     * body.
+     *
+     * @param id id of the message's row
+     * @return empty if there is no such row
+     */
     public Optional<Diagnosis> diagnose(long id) {
         return explanation(id).map(Explanation::diagnosis);
     }
@@ -167,32 +202,56 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Tries a message again, as if it were new: with a fresh time to live, and failures forgotten. One that is parked, waits
-     * for a subscription or an activation, or backs off.
+     * Retries a parked, waiting or failing message, without a reason in the audit trail. See
+     * {@link #retry(Seen, String, String)}.
+     *
+     * @throws IllegalArgumentException if the actor is blank
      */
     public RepairResult retry(Seen seen, String actor) {
         return retry(seen, actor, null);
     }
 
-    /** The same, with a reason for the audit trail. */
+    /**
+     * Retries a parked, waiting or failing message as if it were new, with a new time to live and its failures
+     * forgotten. Returns when the message is open; the delivery follows asynchronously.
+     *
+     * @param why the reason for the audit trail; may be null
+     * @return {@link RepairResult.Refused} if the message is finished, held back, or already due
+     * @throws IllegalArgumentException if the actor is blank
+     */
     public RepairResult retry(Seen seen, String actor, @Nullable String why) {
         return repair.retry(seen, actor, why, MessageRepair.PATIENCE);
     }
 
-    /** Reads edited content as the channel would, and changes nothing. Empty without such a row. */
+    /**
+     * Shows how the channel would read a parked or waiting message after {@link #editAndRetry}, and changes nothing.
+     *
+     * @param id id of the message's row
+     * @return empty if there is no such row
+     */
     public Optional<EditPreview> preview(long id, byte[] body, Map<String, String> attributes) {
         return get(id).map(row -> transactions.call(session -> editor.preview(row, InboxContent.of(body, attributes))));
     }
 
     /**
-     * Replaces body and attributes of a parked message, and retries it with recomputed keys. The original is kept, and a
-     * redelivery of it is still a duplicate. Content that the channel can't read is refused.
+     * Replaces the body and attributes of a parked or waiting message, and retries it. The message gets its new
+     * ordering, correlation and deduplication keys in the transaction of the edit, and keeps its publish time. The
+     * {@link #original} is kept, and a redelivery of it is still a duplicate.
+     *
+     * @return {@link RepairResult.Refused} if the message is neither parked nor waiting, the channel can't read the new
+     *     content or would filter it out, or another message holds the resulting deduplication key
+     * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult editAndRetry(Seen seen, byte[] body, Map<String, String> attributes, String actor, String why) {
         return repair.edit(seen, editor, InboxContent.of(body, attributes), actor, why);
     }
 
-    /** An edited message as it was received. Empty if it was never edited, or after {@code policy.retention.payload}. */
+    /**
+     * Returns the body and attributes with which an edited message was received.
+     *
+     * @param id id of the message's row
+     * @return empty if the message was never edited, or {@code policy.retention.payload} has cleared it
+     */
     public Optional<InboxContent> original(long id) {
         return Optional.ofNullable(
                         transactions.call(session -> session.actions().original(id)))
@@ -201,83 +260,121 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Discards an unfinished message: it is never delivered. Its row stays for {@code policy.deduplication.window}, with its
-     * deduplication key.
+     * Discards an unfinished message, so that it is never delivered. Its row and deduplication key stay for
+     * {@code policy.deduplication.window}.
      *
-     * @param why kept in {@link InboxMessage#error()}, before what stood there
+     * @param why the reason for the audit trail; also put at the start of {@link InboxMessage#error()}
+     * @return {@link RepairResult.Refused} if the message is already finished
+     * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult discard(Seen seen, String actor, String why) {
         return repair.discard(seen, actor, why, MessageRepair.PATIENCE);
     }
 
     /**
-     * Takes a message that is open or waits out of the way: parked, with its dead-letter job. What stood in {@link
-     * InboxMessage#error()} is kept behind the reason, unless it may quote the body.
+     * Parks an open or waiting message, and creates its dead-letter job if the channel's policy has them.
      *
-     * @param why kept in {@link InboxMessage#error()}
+     * @param why the reason for the audit trail; also put at the start of {@link InboxMessage#error()}, which loses any
+     *     part that may quote the body
+     * @return {@link RepairResult.Refused} if the message is already parked or finished
+     * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult park(Seen seen, String actor, String why) {
         return repair.park(seen, actor, why);
     }
 
     /**
-     * Delivers a parked message to one receiver, whatever the channel's cardinality: the way out for one that is ambiguous.
-     * Delivery and {@code DONE} are one transaction. Nobody else gets it, receivers of other definitions included.
+     * Delivers a parked message to one chosen receiver, without a reason in the audit trail. See
+     * {@link #deliver(Seen, String, String, String)}.
      *
-     * @param receiver id of its execution, or of its process instance if that waits once; in cases of its plan item instance, or
-     *     case instance
-     * @return refused when the receiver does not wait for this message any more, is suspended, or its process fails
+     * @throws IllegalArgumentException if the receiver or the actor is blank
      */
     public RepairResult deliver(Seen seen, String receiver, String actor) {
         return deliver(seen, receiver, actor, null);
     }
 
-    /** The same, with a reason for the audit trail. */
+    /**
+     * Delivers a parked message to one chosen receiver, whatever the channel's cardinality. This resolves an ambiguous
+     * message. No other receiver gets it, not even one of another definition. The process runs on the calling thread,
+     * in the transaction that marks the message {@code DONE}.
+     *
+     * @param receiver id of the execution or plan item instance, or of a process or case instance that waits only once;
+     *     see {@link #candidates}
+     * @param why the reason for the audit trail; may be null
+     * @return {@link RepairResult.Refused} if the message is not parked, its channel is paused, the receiver no longer
+     *     waits for it or is suspended, or the process fails
+     * @throws IllegalArgumentException if the receiver or the actor is blank
+     */
     public RepairResult deliver(Seen seen, String receiver, String actor, @Nullable String why) {
         return repair.deliver(seen, receiver, actor, why);
     }
 
-    /** {@link #retryAll(InboxFilter, long, int, String)} from the first to the last. */
+    /**
+     * Retries all messages that match the filter, oldest first and without a limit. See {@link #retryAll(InboxFilter,
+     * long, int, String, String)}.
+     *
+     * @throws IllegalArgumentException if the filter names no channel or only final states
+     */
     public InboxBulk retryAll(InboxFilter filter, String actor) {
         return retryAll(filter, 0, Integer.MAX_VALUE, actor);
     }
 
     /**
-     * Tries again what fits, in the order of its receipt, and returns when all of it was opened. Relays take many of them page by page,
-     * so that new messages are not behind thousands of old ones. Messages that are stored meanwhile are not among them.
+     * Retries up to {@code max} messages that match the filter, without a reason in the audit trail. See
+     * {@link #retryAll(InboxFilter, long, int, String, String)}.
      *
-     * @param filter its states as far as they are not final; names a channel, or {@link InboxFilter#ANY_CHANNEL}
-     * @param after {@link InboxBulk#next()} of the call before, 0 for the first one
-     * @param max go through no more than so many messages in this call
+     * @throws IllegalArgumentException if the filter names no channel or only final states, or {@code max} is below 1
      */
     public InboxBulk retryAll(InboxFilter filter, long after, int max, String actor) {
         return retryAll(filter, after, max, actor, null);
     }
 
-    /** The same, with a reason for the audit trail. */
+    /**
+     * Retries up to {@code max} messages that match the filter, oldest first. Returns when they are open. They are then
+     * delivered page by page, so that new messages do not wait behind thousands of old ones. Messages that are stored
+     * during the call are left out, and one whose key stays busy for 200 milliseconds is skipped.
+     *
+     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored
+     * @param after {@link InboxBulk#next()} of the previous call; 0 for the first call
+     * @param why the reason for the audit trail; may be null
+     * @throws IllegalArgumentException if the filter names no channel or only final states, if {@code max} is below 1,
+     *     or if a message matches and the actor is blank
+     */
     public InboxBulk retryAll(InboxFilter filter, long after, int max, String actor, @Nullable String why) {
         return all(filter, after, max, false, seen -> repair.retry(seen, actor, why, BULK_PATIENCE));
     }
 
     /**
-     * Discards what fits, see {@link #discard}, the newest first: those that an older one holds back would be delivered before their
-     * turn came.
+     * Discards up to {@code max} messages that match the filter, as {@link #discard} does. It starts with the newest,
+     * because discarding an older message would release those that it holds back.
      *
-     * @param before {@link InboxBulk#next()} of the call before, {@link Long#MAX_VALUE} or 0 for the first one; only messages with smaller
-     *     ids are discarded
+     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored
+     * @param before {@link InboxBulk#next()} of the previous call; {@link Long#MAX_VALUE} or 0 for the first call. Only
+     *     messages with smaller ids are discarded
+     * @throws IllegalArgumentException if the filter names no channel or only final states, if {@code max} is below 1,
+     *     or if a message matches and the actor or the reason is blank
      */
     public InboxBulk discardAll(InboxFilter filter, long before, int max, String actor, String why) {
         long from = before == 0 ? Long.MAX_VALUE : before;
         return all(filter, from, max, true, seen -> repair.discard(seen, actor, why, BULK_PATIENCE));
     }
 
-    /** The longest-waiting instances. Boundary events and event sub-processes count only if their event has its own {@code expectWithin}. */
+    /**
+     * Returns the instances that have waited longest for a message. Boundary events and event sub-processes count only
+     * if their event has its own {@code expectWithin}.
+     *
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
     public Waits waiting(int limit) {
         checkLimit(limit);
         return transactions.call(session -> new WaitQuery(session, channels, null).waiting(limit));
     }
 
-    /** The instances that have waited for longer than {@code policy.expectWithin}. */
+    /**
+     * Returns the instances that have waited for a message for longer than {@code policy.expectWithin}, longest first.
+     *
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
     public Waits overdue(int limit) {
         checkLimit(limit);
         if (!WaitQuery.anyLimit(channels)) {
@@ -286,21 +383,37 @@ public final class PubSubInboxService {
         return transactions.call(session -> new WaitQuery(session, channels, null).overdue(false, limit));
     }
 
-    /** The outbound channels and their unsent events. */
+    /**
+     * Returns the outbound channels with their counts, and up to {@code limit} events that are not published yet.
+     *
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
     public Sends sends(int limit) {
         checkLimit(limit);
         return transactions.call(session -> new SendQuery(session).find(null, null, limit));
     }
 
-    /** Hands a failing or dead-lettered send to the job executor. False if the job is no such send, or is already executable. */
+    /**
+     * Makes the job of a failing or dead-lettered send executable at once. The engine's async executor then publishes
+     * the event.
+     *
+     * @param job {@link Sends.Send#job()} of the send
+     * @param why the reason for the audit trail; may be null
+     * @return false if the job is no such send, or is already executable
+     * @throws IllegalArgumentException if the actor is blank
+     */
     public boolean retrySend(String job, String actor, @Nullable String why) {
         return new SendRetry(transactions).retry(job, new OperatorAction(OperatorAction.Kind.RETRY_SEND, actor, why));
     }
 
     /**
-     * Finds an order. A prefix that fits several keys gives {@link Timeline#suggestions()}.
+     * Finds the messages, instances and operator actions of one business object, such as an order. A prefix that
+     * matches several keys gives {@link Timeline#suggestions()}.
      *
-     * @param text a correlation key or its prefix, a business key, a message id or an instance id; surrounding spaces are ignored
+     * @param text a correlation key or its prefix, a business key, a message id or an instance id; surrounding spaces
+     *     are ignored
+     * @return a timeline without entries if nothing matches
+     * @throws IllegalArgumentException if the text is blank or longer than 4,000 characters
      */
     public Timeline search(String text) {
         String wanted = CharMatcher.whitespace().trimFrom(Keys.text(text));
@@ -312,20 +425,31 @@ public final class PubSubInboxService {
         return transactions.call(session -> new OrderSearch(session, channels).byText(wanted));
     }
 
-    /** The timeline of the order that a message belongs to, by the id of its row. */
+    /**
+     * Returns the timeline of the business object, such as an order, that a message belongs to.
+     *
+     * @param id id of the message's row
+     * @return a timeline without entries if nothing is known about the row
+     */
     public Timeline timeline(long id) {
         return transactions.call(session -> new OrderSearch(session, channels).byRow(id));
     }
 
-    /** Empty unless this is a running process instance whose model has a layout. */
+    /**
+     * Returns the BPMN layout of a process instance, with its current tokens.
+     *
+     * @param instance id of the process instance
+     * @return empty if the instance is not running, or its model has no layout
+     */
     public Optional<Diagram> diagram(String instance) {
         return transactions.call(session -> DiagramReader.read(JobText.plane(instance)));
     }
 
     /**
-     * The audit trail, newest first.
+     * Returns a page of the audit trail, newest first.
      *
-     * @param before id of the previous page's last entry, {@link Long#MAX_VALUE} for the first page
+     * @param before id of the previous page's last entry; {@link Long#MAX_VALUE} for the first page
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public List<AuditEntry> audit(long before, int limit) {
         checkLimit(limit);
@@ -333,23 +457,32 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Pauses an inbound channel until it is resumed. No node starts a delivery after this returns; running deliveries finish.
-     * Consumers stop within seconds.
+     * Pauses an inbound channel on all nodes until it is resumed. No node starts a delivery after this returns; running
+     * deliveries finish. With the scope {@code CONSUMPTION}, nodes also stop pulling within seconds.
+     *
+     * @throws IllegalArgumentException if the channel is not deployed, or the actor or the reason is blank
      */
     public void pause(ChannelId channel, ChannelPause.Scope scope, String actor, String why) {
         control.pause(channel, scope, new OperatorAction(OperatorAction.Kind.PAUSE, actor, why));
     }
 
-    /** Resumes a channel, which restarts the time to live of its messages. False if it was not paused. */
+    /**
+     * Resumes a paused channel on all nodes, which restarts the time to live of its messages.
+     *
+     * @param why the reason for the audit trail; may be null
+     * @return false if the channel was not paused
+     * @throws IllegalArgumentException if the actor is blank
+     */
     public boolean resume(ChannelId channel, String actor, @Nullable String why) {
         return control.resume(channel, new OperatorAction(OperatorAction.Kind.RESUME, actor, why));
     }
 
+    /** Reads the current pauses of all channels from the database. */
     public List<ChannelPause> pauses() {
         return control.paused().refresh();
     }
 
-    /** The usable inbound channels, whether or not this node consumes them. */
+    /** Returns the usable inbound channels, whether or not this node consumes them. Never blocks. */
     public List<ChannelId> inboundChannels() {
         return channels.all().stream().map(RegisteredChannel::id).toList();
     }
@@ -360,7 +493,7 @@ public final class PubSubInboxService {
         }
     }
 
-    /** Goes page by page: what it keeps in memory does not grow with the messages. */
+    /** Applies a change to the matching messages page by page, so that memory use does not grow with their number. */
     private InboxBulk all(
             InboxFilter filter, long from, int max, boolean newestFirst, Function<Seen, RepairResult> change) {
         if (max < 1) {
@@ -379,7 +512,7 @@ public final class PubSubInboxService {
             cursor = page.next();
             left -= page.messages().size();
             for (InboxMessage message : page.messages()) {
-                if (message.id() > last && !newestFirst) { // stored meanwhile
+                if (message.id() > last && !newestFirst) { // stored after this call began
                     return new InboxBulk(done, others, examples, null);
                 }
                 RepairResult result = change(message, unfinished, change);
@@ -393,7 +526,10 @@ public final class PubSubInboxService {
         return new InboxBulk(done, others, examples, cursor);
     }
 
-    /** Again when it has only changed between states that are asked for, as one that is held back no longer. */
+    /**
+     * Changes one message, and tries again if it has only moved to another state that the filter selects, as when it is
+     * no longer held back.
+     */
     private RepairResult change(InboxMessage message, InboxFilter filter, Function<Seen, RepairResult> change) {
         RepairResult result = change.apply(message.seen());
         for (int tries = 1; tries < BULK_TRIES && result instanceof NotAsSeen && filter.reason() == null; tries++) {

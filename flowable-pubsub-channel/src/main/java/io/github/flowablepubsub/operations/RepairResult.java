@@ -3,25 +3,42 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.inbox.MessageState;
 import org.jspecify.annotations.Nullable;
 
-/** What became of what an operator wanted of one message. */
+/** The result of an operator's change to one message. Only {@link Done} confirms the change. */
 @SuppressWarnings("deprecation") // the supertypes keep older applications compiling
 public sealed interface RepairResult extends io.github.flowablepubsub.relay.RepairResult {
 
-    /** The message's row. */
+    /** Returns the id of the message's row. */
     @Override
     long id();
 
-    /** Done, and committed; right after it the message has this state. */
+    /**
+     * The change was made and committed.
+     *
+     * @param state the message's state right after the change
+     */
     record Done(long id, MessageState state)
             implements RepairResult, io.github.flowablepubsub.relay.RepairResult.Done {}
 
-    /** The message has changed since it was seen, into this state, or its row is gone (null); nothing was done. Look again. */
+    /**
+     * Nothing was done, because the message has changed since the caller read it. Read it again.
+     *
+     * @param state the message's current state; null if its row is gone
+     */
     record NotAsSeen(long id, @Nullable MessageState state)
             implements RepairResult, io.github.flowablepubsub.relay.RepairResult.NotAsSeen {}
 
-    /** It can't be done, and nothing was. Says why, without anything of the body. */
+    /**
+     * Nothing was done, because the change is not possible for this message.
+     *
+     * @param why the reason, which never quotes the body
+     */
     record Refused(long id, String why) implements RepairResult, io.github.flowablepubsub.relay.RepairResult.Refused {}
 
-    /** Messages of its key are in work for too long, or the database gave way; nothing was done. Try again. */
+    /**
+     * The change was not confirmed, because a message of the same key was being delivered for too long or the database
+     * failed. After a failure at the commit it may have been saved, so read the message again before you retry.
+     *
+     * @param why what prevented the change
+     */
     record Busy(long id, String why) implements RepairResult, io.github.flowablepubsub.relay.RepairResult.Busy {}
 }

@@ -28,14 +28,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Clears the bodies of finished messages, removes their rows, and removes lock rows that nobody needs. It works in batches of a
- * transaction each, and passes by what another transaction holds, so any number of nodes may do it at the same time. Unfinished
- * messages are never touched. Thread safe.
+ * Clears the bodies of finished messages, removes their rows, and removes unused lock rows. Each batch is one
+ * transaction that skips locked rows, so any number of nodes may run it at once. Unfinished messages are never touched.
+ * Thread safe.
  */
 @Internal
 public final class Retention {
 
-    /** Rows of one transaction. */
+    /** The most rows that one transaction clears or removes. */
     static final int BATCH = 500;
 
     private static final int MAX_CHANNELS = 1000;
@@ -51,7 +51,10 @@ public final class Retention {
     private final Map<ChannelId, ArchiveRetries> retries = new HashMap<>();
     private Set<ChannelId> lastDeployed = Set.of();
     private Set<ChannelId> withRows = Set.of();
-    /** Nodes that start together should not do the same at the same time. */
+    /**
+     * When lock rows are next cleaned up. The first time is random, so that nodes that start together do not all do it
+     * at once.
+     */
     private long lanesAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(LANES_EVERY.toNanos());
 
     public Retention(InboxTransactions transactions) {
@@ -69,9 +72,9 @@ public final class Retention {
     }
 
     /**
-     * Does everything that is due.
+     * Clears and removes all rows that are due.
      *
-     * @param undeployed holds for rows of channels that are not deployed any more
+     * @param undeployed the policy for rows of channels that are no longer deployed
      */
     public void run(ChannelRegistry channels, ChannelPolicy undeployed) {
         boolean lanes = System.nanoTime() - lanesAt >= 0;
@@ -80,7 +83,7 @@ public final class Retention {
             tidyLanes(ChannelId.UNIQUE_STARTS);
         }
         Map<ChannelId, ChannelPolicy> policies = new HashMap<>();
-        if (!channels.all().isEmpty()) { // else they may not have been read yet
+        if (!channels.all().isEmpty()) { // an empty registry may just not have been loaded yet
             channelsWithRows(channels, lanes).stream()
                     .filter(channel -> !channels.isDeployed(channel))
                     .forEach(channel -> policies.put(channel, undeployed));
@@ -104,7 +107,10 @@ public final class Retention {
         });
     }
 
-    /** Finding them takes statements for each channel, so it is repeated only when the deployed channels change, and hourly. */
+    /**
+     * Returns the channels that have rows. The query costs statements for each channel, so it is repeated only hourly
+     * and when the deployed channels change.
+     */
     private synchronized Set<ChannelId> channelsWithRows(ChannelRegistry channels, boolean hourly) {
         Set<ChannelId> deployed =
                 channels.all().stream().map(RegisteredChannel::id).collect(Collectors.toSet());
@@ -115,7 +121,7 @@ public final class Retention {
         return withRows;
     }
 
-    /** The channels that have work, so that idle ones cost no statement of their own. */
+    /** Returns the channels that have due rows, in shared statements, so that idle channels cost none of their own. */
     private Set<ChannelId> due(Map<ChannelId, ChannelPolicy> policies) {
         List<OperatorMapper.Ages> ages = new ArrayList<>();
         policies.forEach((channel, policy) -> {
@@ -134,14 +140,14 @@ public final class Retention {
         return due;
     }
 
-    /** Rests as long as a batch took, to leave half of a connection's time to those who deliver messages. */
+    /** Sleeps for as long as has passed since {@code begin}, to leave half of a connection's time to deliveries. */
     static void rest(long begin) {
         LockSupport.parkNanos(System.nanoTime() - begin);
     }
 
     /**
-     * Clears bodies and attributes of one age, and removes rows of another, one batch of each kind. Returns the rows of the largest
-     * batch; {@link #BATCH} means that there may be more to do at once.
+     * Removes one batch of rows older than {@code window}, and clears one batch of bodies older than {@code payload}.
+     * Returns the size of the largest batch; {@link #BATCH} means that more may be due.
      */
     public int step(ChannelId channel, Duration payload, Duration window) {
         BiConsumer<InboxSession, List<Finished>> remove = (session, finished) -> {
@@ -205,8 +211,8 @@ public final class Retention {
     }
 
     /**
-     * Removes one page of lock rows that have no message to deliver and are a day old. It removes only what it has locked, so
-     * nobody is working on the lane. Returns the key behind which the next page begins, empty when this was the last one.
+     * Removes one page of lock rows that are a day old and have no message to deliver. It locks them first, so no
+     * delivery is using them. Returns the key after which the next page begins; empty after the last page.
      */
     public String tidyLanes(ChannelId channel, String after) {
         List<LockRow> page = transactions.call(session ->
@@ -222,7 +228,7 @@ public final class Retention {
         return page.size() < BATCH ? "" : page.get(BATCH - 1).orderKey();
     }
 
-    /** Removes audit entries of this age. */
+    /** Removes the audit entries that are older than the given age, in batches. */
     public void purgeAudit(Duration age) {
         int rows;
         do {

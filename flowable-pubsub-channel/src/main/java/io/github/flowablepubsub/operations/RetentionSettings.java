@@ -2,9 +2,14 @@ package io.github.flowablepubsub.operations;
 
 import java.time.Duration;
 
-/** @deprecated use {@code PubSubSettings.setRetentionEnabled} and {@code setRetentionInterval} */
+/**
+ * The retention settings of a node, in the form that earlier releases took.
+ *
+ * @deprecated use {@code PubSubSettings.setRetentionEnabled} and {@code setRetentionInterval}
+ */
 @Deprecated
 public record RetentionSettings(boolean enabled, Duration interval) {
 
+    /** The default settings: retention is enabled and runs every minute. */
     public static final RetentionSettings DEFAULTS = new RetentionSettings(true, Duration.ofMinutes(1));
 }

@@ -44,7 +44,10 @@ final class SendQuery {
                 .forEach(channel -> outbound.add(channel.getKey()));
     }
 
-    /** A null argument does not restrict the result. With a limit of 0 it only counts. */
+    /**
+     * Finds unsent events by instance or job; a null argument does not restrict the result. A limit of 0 only counts
+     * them.
+     */
     Sends find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
         if (outbound.isEmpty()) {
             return new Sends(List.of(), List.of());
@@ -95,7 +98,10 @@ final class SendQuery {
                 row.error());
     }
 
-    /** Empty unless the activity is a send task that may publish to Pub/Sub. Expressions are not evaluated: they can call beans. */
+    /**
+     * Returns the send task at an activity; empty unless it may publish to Pub/Sub. Expressions are not evaluated,
+     * because they can call beans.
+     */
     Optional<Task> task(String definition, String activity) {
         if (!(ProcessDefinitionUtil.getProcess(definition).getFlowElement(activity, true)
                 instanceof SendEventServiceTask task)) {

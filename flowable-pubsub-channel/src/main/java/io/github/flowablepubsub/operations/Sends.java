@@ -12,17 +12,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record Sends(List<Channel> channels, List<Send> unsent) {
 
+    /** The state of the job that publishes an event. */
     public enum State {
-        /** Not attempted yet, or its instance is suspended. */
+        /** The job has not been attempted yet, or its instance is suspended. */
         PENDING,
-        /** Failed, and the job executor retries it. */
+        /** The job has failed, and the job executor will retry it. */
         FAILING,
-        /** Out of retries; it needs an operator. */
+        /** The job is out of retries and needs an operator. */
         DEAD_LETTERED
     }
 
-    /** The counts of a channel. A task that selects its channel by an expression counts under that expression. */
+    /**
+     * The counts of one outbound channel's unsent events. A task that selects its channel by an expression is counted
+     * under that expression.
+     */
     public record Channel(String channel, long pending, long failing, long deadLettered) {
+        /** Returns the number of this channel's unsent events in the given state. */
         public long count(State state) {
             return switch (state) {
                 case PENDING -> pending;
@@ -33,10 +38,11 @@ public record Sends(List<Channel> channels, List<Send> unsent) {
     }
 
     /**
-     * One unsent event.
+     * One event that a send task has not published yet.
      *
      * @param job id of the engine's job
-     * @param error the job's exception message
+     * @param nextAttempt when the job executor retries it; null unless the state is {@code FAILING}
+     * @param error the job's exception message; null if it has not failed
      */
     public record Send(
             String job,

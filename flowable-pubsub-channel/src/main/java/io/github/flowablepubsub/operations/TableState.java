@@ -34,18 +34,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the inbox table stands, for metrics and health. Who looks gets the last values and has the table read again when they are
- * older than a period: a node that nobody asks runs no statements. Thread safe.
+ * Cached statistics of the inbox table, for metrics and health. Get it from {@code PubSubRuntime.table()}. Thread safe.
+ *
+ * <p>A call of {@link #look()} returns the cached values, and starts a refresh in the background if they are older than
+ * {@link #PERIOD}. A node on which nobody asks for them runs no statements.
  */
 public final class TableState {
 
-    /** Between two looks at the table. */
+    /** The minimum time between two refreshes of the statistics. */
     public static final Duration PERIOD = Duration.ofSeconds(10);
 
-    /** Rows are counted up to this number, for each channel and state. */
+    /** The maximum number of rows that are counted for each channel and state. */
     public static final int MAX_ROWS = 100_000;
 
-    /** So many channels are looked for in the table, beside those that are known. */
+    /** How many channels are searched for in the table, in addition to the deployed ones. */
     private static final int MAX_CHANNELS = 200;
 
     private static final Logger log = LoggerFactory.getLogger(TableState.class);
@@ -59,15 +61,20 @@ public final class TableState {
     private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
     private long readAt;
 
-    /** Somebody has waited for this reading in vain. */
+    /** The refresh on which a caller has timed out. Later callers do not wait for it. */
     private volatile @Nullable Future<?> slow;
 
-    /** When the first reading began that has brought nothing since the last good one; 0 when there is none. */
+    /**
+     * The {@code System.nanoTime()} at which the first refresh since the last successful one began; 0 if there is none.
+     */
     private volatile long vain;
 
     private boolean failing;
 
-    /** Counts these channels in any case; others are found in the table. */
+    /**
+     * Creates the statistics. The given channels are always counted; others are found in the table. Not API:
+     * applications use {@code PubSubRuntime.table()}.
+     */
     public TableState(
             InboxTransactions transactions,
             Supplier<Collection<ChannelId>> channels,
@@ -79,23 +86,32 @@ public final class TableState {
         this.executor = executor;
     }
 
+    /** Returns the channels that this node knows, which are counted even if they have no rows. Never blocks. */
     public Collection<ChannelId> channels() {
         return channels.get();
     }
 
-    /** Hears of each reading, on its thread. */
+    /**
+     * Adds a listener that gets each new snapshot. It is called on the background thread that ran the refresh, and must
+     * not block.
+     */
     public void addListener(Consumer<Snapshot> listener) {
         listeners.add(listener);
     }
 
-    /** The last values; never blocks. */
+    /**
+     * Returns the cached statistics, and starts a refresh if they are stale. Never blocks. Before the first refresh has
+     * finished, the snapshot is empty.
+     */
     public Snapshot look() {
         return look(Duration.ZERO);
     }
 
     /**
-     * The same, but waits up to this long for values that are not older than a period. Once somebody has waited in vain, nobody waits
-     * for the same reading again.
+     * Returns the statistics, waiting for a refresh if they are stale. If the refresh fails or takes too long, the
+     * cached values are returned. Once a caller has timed out, others do not wait for the same refresh.
+     *
+     * @param patience the maximum time to wait
      */
     public Snapshot look(Duration patience) {
         Future<?> current = refresh();
@@ -113,7 +129,10 @@ public final class TableState {
         return last;
     }
 
-    /** For how long the database has not answered how the table stands; zero while it does. */
+    /**
+     * Returns how long the database has left a refresh unanswered, counted from the first one since the last success;
+     * zero if none is outstanding. Never blocks.
+     */
     public Duration away() {
         long since = vain;
         return since == 0 ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - since));
@@ -158,7 +177,7 @@ public final class TableState {
             known.forEach(channel -> rows.put(new Rows(channel.key(), state), 0L));
         }
         List<Count> counts = new ArrayList<>();
-        // Rows of a channel that nobody knows any more stay, and count.
+        // Rows of undeployed channels stay in the table, so count them too.
         Set<ChannelId> all = new LinkedHashSet<>(known);
         all.addAll(table.channels(known.size() + MAX_CHANNELS));
         if (!all.isEmpty()) {
@@ -174,23 +193,25 @@ public final class TableState {
         return new Snapshot(rows, oldest, Instant.now());
     }
 
-    /** Rows of a channel, whatever its tenant, in a state. */
+    /** The key of a row count: a channel key, over all tenants, and a state. */
     public record Rows(String channel, MessageState state) {}
 
     /**
-     * What one look at the table brought.
+     * The statistics from one query of the inbox table.
      *
-     * @param rows how many there are; zero for known channels without any
-     * @param oldest of open rows, how long the one has been due that is due for longest; of waiting and parked rows, how long ago the
-     *     oldest was received; none where there are no rows
-     * @param at when, by this node's clock; null before the first look
+     * @param rows the number of unfinished rows; zero for known channels without any
+     * @param oldest for {@code OPEN}, the longest time that a row has been due; for {@code WAITING} and {@code PARKED},
+     *     the time since the oldest row was received; no entry for a state without rows
+     * @param at time of the query, by this node's clock; null before the first query
      */
     public record Snapshot(Map<Rows, Long> rows, Map<MessageState, Duration> oldest, @Nullable Instant at) {
 
+        /** Returns the number of rows of the channels with the given key in a state; 0 if there are none. */
         public long rows(String channel, MessageState state) {
             return rows.getOrDefault(new Rows(channel, state), 0L);
         }
 
+        /** Returns the number of rows in a state over all channels; 0 for finished states, which are not counted. */
         public long rows(MessageState state) {
             return rows.entrySet().stream()
                     .filter(entry -> entry.getKey().state() == state)
@@ -198,7 +219,10 @@ public final class TableState {
                     .sum();
         }
 
-        /** Age of the oldest, zero when there is none. */
+        /**
+         * Returns the age of the oldest row in a state, which for {@code OPEN} is how long it has been due; zero if
+         * there is none.
+         */
         public Duration oldest(MessageState state) {
             return oldest.getOrDefault(state, Duration.ZERO);
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is known about one order.
+ * The history and current waits of one business object, such as an order: its messages, instances and operator actions.
  *
  * @param entries what has happened, oldest first
  * @param waiting the messages that its instances wait for now
@@ -25,7 +25,7 @@ public record Timeline(
         boolean complete) {
 
     /**
-     * A process or case instance.
+     * A process or case instance that belongs to a timeline.
      *
      * @param ended null while it runs
      */
@@ -36,15 +36,19 @@ public record Timeline(
             @Nullable Instant started,
             @Nullable Instant ended) {}
 
+    /** One thing that happened in a timeline. Later releases may add kinds of entry. */
     public sealed interface Entry {
+        /** Returns the time at which the entry happened. */
         Instant at();
     }
 
+    /** A process or case instance started. */
     public record Started(Instant at, String instance) implements Entry {}
 
+    /** A process or case instance ended. */
     public record Ended(Instant at, String instance) implements Entry {}
 
-    /** A message arrived. State and reason are its current ones. */
+    /** A message was received. The state and reason are its current ones, not those at that time. */
     public record Received(
             Instant at,
             long row,
@@ -62,5 +66,6 @@ public record Timeline(
     /** An event was published. For a task that waits for a reply, the time is that of the task's start. */
     public record Sent(Instant at, String channel, String event, String instance, String activity) implements Entry {}
 
+    /** An operator acted on a message or a send. */
     public record Action(Instant at, AuditEntry audit) implements Entry {}
 }

@@ -105,7 +105,10 @@ final class TimelineBuilder {
         return run.end().toInstant();
     }
 
-    /** A running instance has its activities whatever the history level. */
+    /**
+     * Returns an instance's runs of send tasks. A running instance is read from the runtime tables, which have them at
+     * any history level.
+     */
     private static List<TaskRun> sendTaskRuns(Timeline.Instance instance) {
         ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
         if (instance.ended() == null || !engine.isDbHistoryUsed()) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * policies are consulted once per activity, not per instance.
  */
 final class WaitQuery {
-    /** Another node's clock may be ahead of ours. */
+    /** The tolerance for subscriptions dated in the future, because another node's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
     private final InstanceMapper mapper;
@@ -37,7 +37,7 @@ final class WaitQuery {
             .getCurrentTime()
             .toInstant();
 
-    /** Covers the given instances, or all of them for null. */
+    /** Creates a query for the given instances, or for all of them if {@code instances} is null. */
     WaitQuery(InboxSession session, ChannelRegistry channels, @Nullable Collection<String> instances) {
         this.mapper = session.instances();
         this.instances = instances;
@@ -62,7 +62,10 @@ final class WaitQuery {
                 .containsKey(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
-    /** Optional waits are left out unless they have a limit, or the query is for particular instances. */
+    /**
+     * Returns the longest waits. Optional waits are left out unless they have a time limit, or the query is for
+     * particular instances.
+     */
     Waits waiting(int limit) {
         List<InstanceMapper.WaitGroup> listed = groups.stream()
                 .filter(group -> instances != null
@@ -73,7 +76,7 @@ final class WaitQuery {
         return read(listed, List.of(new InstanceMapper.Cutoff(ids, now.plus(CLOCK_SKEW))), false, limit);
     }
 
-    /** With {@code newest}, the limit keeps the most recent waits in place of the longest. */
+    /** Returns the overdue waits. With {@code newest}, the limit keeps the most recent ones instead of the longest. */
     Waits overdue(boolean newest, int limit) {
         Map<Instant, List<String>> byCutoff = new HashMap<>();
         for (InstanceMapper.WaitGroup group : groups) {

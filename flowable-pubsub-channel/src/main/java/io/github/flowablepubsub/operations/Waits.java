@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Instances that wait for a message.
+ * The instances that wait for a message, with their totals.
  *
- * @param byChannel how many subscriptions there are in all, by channel key
- * @param instances the longest-waiting of them, oldest first
+ * @param byChannel the total number of waiting subscriptions by channel key, whatever the query's limit
+ * @param instances the longest-waiting instances up to the query's limit, oldest first
  */
 public record Waits(Map<String, Long> byChannel, List<WaitingInstance> instances) {
     static final Waits NONE = new Waits(Map.of(), List.of());
 
+    /** Returns the number of waiting subscriptions over all channels, including those that are not listed. */
     public long total() {
         return byChannel.values().stream().mapToLong(Long::longValue).sum();
     }

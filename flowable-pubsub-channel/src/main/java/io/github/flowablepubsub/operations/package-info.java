@@ -1,6 +1,6 @@
 /**
- * For messages that stand still or are over: operators look at them, try them again, discard them, or see them as dead-letter jobs of
- * the engine. Retention clears and removes the finished ones.
+ * Lets operators inspect, retry and discard messages, also as dead-letter jobs of the engine. Retention clears and
+ * removes finished messages.
  */
 @NullMarked
 package io.github.flowablepubsub.operations;
