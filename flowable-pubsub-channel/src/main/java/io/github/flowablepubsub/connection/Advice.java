@@ -3,7 +3,7 @@ package io.github.flowablepubsub.connection;
 import io.github.flowablepubsub.Internal;
 import io.grpc.Status;
 
-/** What to do about a failed call to Pub/Sub. */
+/** Suggests a fix for a failed Pub/Sub call, by its gRPC status. */
 @Internal
 public final class Advice {
 
@@ -45,7 +45,7 @@ public final class Advice {
         };
     }
 
-    /** gRPC may report a failed token refresh as UNAVAILABLE. */
+    /** Returns whether a status is a credentials failure. gRPC may report a failed token refresh as UNAVAILABLE. */
     private static boolean isAboutCredentials(Status status) {
         return status.getCode() == Status.Code.UNAUTHENTICATED
                 || String.valueOf(status.getDescription()).startsWith("Credentials failed");

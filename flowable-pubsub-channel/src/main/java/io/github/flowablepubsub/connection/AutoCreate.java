@@ -29,7 +29,11 @@ public final class AutoCreate {
     private final boolean enabled;
     private final Map<String, String> topics;
 
-    /** @param topics by the short name of a subscription */
+    /**
+     * Creates the helper, which does nothing without an emulator.
+     *
+     * @param topics topic names by the short name of a subscription
+     */
     AutoCreate(PubSubConnection connection, boolean requested, Map<String, String> topics) {
         this.connection = connection;
         this.enabled = requested && connection.emulatorHost() != null;
@@ -40,7 +44,7 @@ public final class AutoCreate {
         }
     }
 
-    /** Returns whether the topic is known to exist now. */
+    /** Creates a topic if auto-creation is on, and returns whether it is known to exist now. */
     public boolean topic(String name) {
         String topic = connection.fullTopicName(name);
         return create(topic, () -> {

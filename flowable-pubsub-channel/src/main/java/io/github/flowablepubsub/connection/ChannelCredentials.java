@@ -22,12 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Chooses the identity of each channel. A bean that one channel names never becomes the default of others. Thread safe. */
+/**
+ * Selects the credentials of each channel. A bean that one channel names never becomes the default of others. Thread
+ * safe.
+ */
 final class ChannelCredentials {
 
     private static final Logger log = LoggerFactory.getLogger(ChannelCredentials.class);
 
-    /** @param provider null for the application default credentials */
+    /**
+     * The credentials selected for a channel, and their source for the log.
+     *
+     * @param provider null for Application Default Credentials
+     */
     private record Choice(@Nullable CredentialsProvider provider, String source, boolean doubtful) {}
 
     private final @Nullable CredentialsProvider app;
@@ -43,11 +50,13 @@ final class ChannelCredentials {
         this.beans = beans;
     }
 
-    /** Null for the application default credentials. */
+    /**
+     * Returns a channel's credentials, and logs their source when it changes; null for Application Default Credentials.
+     */
     @Nullable
     CredentialsProvider of(String channelKey, @Nullable String expression) {
         Choice choice = expression == null ? byDefault() : new Choice(named(channelKey, expression), expression, false);
-        // By expression too: tenants may have channels with the same key.
+        // Keyed by the expression too, because tenants may have channels with the same key.
         if (!choice.source().equals(logged.put(List.of(channelKey, String.valueOf(expression)), choice.source()))) {
             log.atLevel(choice.doubtful() ? Level.WARN : Level.INFO)
                     .log("Channel {} authenticates with {}", channelKey, choice.source());
@@ -75,7 +84,10 @@ final class ChannelCredentials {
                 true);
     }
 
-    /** Flowable caches every deployed channel. A bean stays reserved when its channel is undeployed. */
+    /**
+     * Returns the credentials beans that no channel names, going by Flowable's cache of all deployed channels. A bean
+     * stays reserved after its channel is undeployed.
+     */
     private SortedSet<String> generalBeans() {
         for (var entry :
                 List.copyOf(beans.registry().getChannelDefinitionCache().getAll())) {
@@ -91,7 +103,10 @@ final class ChannelCredentials {
         return general;
     }
 
-    /** By name, as in <code>${partner.credentials}</code>, or by identity, as through an alias. */
+    /**
+     * Returns the credentials beans that an expression refers to: by name, as in <code>${partner.credentials}</code>,
+     * or by identity, as through an alias.
+     */
     private Set<String> candidatesIn(String channelKey, String expression) {
         Set<String> names =
                 new HashSet<>(Splitter.onPattern("[^\\p{L}\\w.]+|\\.\\w+").splitToList(expression));
@@ -112,7 +127,10 @@ final class ChannelCredentials {
         return channel instanceof PubSubOutboundChannelModel outbound ? outbound.file() : Map.of();
     }
 
-    /** Resolved once, because connections are shared by the identity of their provider. */
+    /**
+     * Resolves a credentials expression once and caches it, because connections are shared by the identity of their
+     * provider.
+     */
     private CredentialsProvider named(String channelKey, String expression) {
         CredentialsProvider known = byExpression.get(expression);
         if (known != null) {
@@ -128,7 +146,7 @@ final class ChannelCredentials {
             return provider;
         }
         if (bean instanceof Credentials credentials) {
-            // Not a FixedCredentialsProvider, whose hash code changes with each refreshed token.
+            // Avoid FixedCredentialsProvider, whose hash code changes with each refreshed token.
             return () -> credentials;
         }
         throw new FlowableIllegalArgumentException("Channel " + channelKey + " names " + expression + ", which is a "

@@ -5,7 +5,10 @@ import io.github.flowablepubsub.channel.ChannelConfig.ConnectionSettings;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import org.jspecify.annotations.Nullable;
 
-/** The connection of each channel to Pub/Sub. With an emulator, all channels use that. Thread safe. */
+/**
+ * Selects the endpoint and credentials with which each channel reaches Pub/Sub. An emulator overrides both. Thread
+ * safe.
+ */
 @Internal
 public final class Connections {
 
@@ -33,12 +36,18 @@ public final class Connections {
         return autoCreate;
     }
 
-    /** May change when another channel is deployed, see {@link DefaultCredentials}. */
+    /**
+     * Returns the connection of an inbound channel. Its default credentials may change when another channel is
+     * deployed; see {@link DefaultCredentials}.
+     */
     public PubSubConnection inbound(String channelKey, @Nullable ConnectionSettings settings) {
         return of(channelKey, settings, subscriberEndpoint);
     }
 
-    /** May change when another channel is deployed, see {@link DefaultCredentials}. */
+    /**
+     * Returns the connection of an outbound channel. Its default credentials may change when another channel is
+     * deployed; see {@link DefaultCredentials}.
+     */
     public PubSubConnection outbound(String channelKey, @Nullable ConnectionSettings settings) {
         return of(channelKey, settings, publisherEndpoint);
     }

@@ -18,12 +18,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the client's keep-alive pings for Google's emulator, which does not before 0.8.32. The client would replace its stream
- * again and again, and the emulator goes on sending messages to the closed ones, where they wait for their ack deadline.
+ * Answers the client's keep-alive pings on behalf of Google's emulator, which ignores them before version 0.8.32. The
+ * client would otherwise keep replacing its stream, while the emulator sends messages to the closed ones, where they
+ * wait for their ack deadline.
  */
 record EmulatorKeepAlive(ScheduledExecutorService timer) implements ClientInterceptor {
 
-    /** The client waits for 15 seconds. */
+    /** How long the emulator gets to answer a ping itself; well below the 15 seconds that the client waits. */
     private static final Duration ANSWER_AFTER = Duration.ofSeconds(2);
 
     @Override
@@ -34,9 +35,12 @@ record EmulatorKeepAlive(ScheduledExecutorService timer) implements ClientInterc
 
     private final class Pull<Q, A> extends SimpleForwardingClientCall<Q, A> {
 
-        /** A listener must not be called concurrently. */
+        /** Serializes real and simulated responses, because a gRPC listener must not be called concurrently. */
         private final ReentrantLock lock = new ReentrantLock();
-        /** The client takes the subscription's properties from every response. */
+        /**
+         * The simulated answer to a ping. It repeats the subscription's properties, which the client reads from every
+         * response.
+         */
         private final StreamingPullResponse.Builder pong = StreamingPullResponse.newBuilder();
 
         private volatile @Nullable Listener<A> client;
@@ -62,7 +66,10 @@ record EmulatorKeepAlive(ScheduledExecutorService timer) implements ClientInterc
             super.sendMessage(request);
         }
 
-        /** The client asks for the next response after each one. After ours, its earlier request is still open. */
+        /**
+         * Drops the client's request for more that follows a simulated response, because its earlier request is still
+         * open.
+         */
         @Override
         public void request(int responses) {
             if (!lock.isHeldByCurrentThread() || !answering) {

@@ -28,12 +28,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this app reaches Pub/Sub.
+ * The project, endpoint and credentials with which the application reaches Pub/Sub. Immutable; creating one opens no
+ * network connection.
  *
- * @param projectId project of subscriptions that are given by their short name; null when all are full names
+ * @param projectId project of topics and subscriptions that are given by their short name; null if all names are full
  * @param emulatorHost {@code host:port} of an emulator, reached in plain text and without credentials; null for Google
- * @param endpoint {@code host:port} of a regional or private endpoint; null for Google's global one
- * @param credentials null for the application default credentials
+ *     Cloud
+ * @param endpoint {@code host:port} of a regional or private endpoint; null for Google's global one. Ignored with an
+ *     emulator
+ * @param credentials null for Application Default Credentials. Ignored with an emulator
  */
 public record PubSubConnection(
         @Nullable String projectId,
@@ -41,13 +44,13 @@ public record PubSubConnection(
         @Nullable String endpoint,
         @Nullable CredentialsProvider credentials) {
 
-    /** Pub/Sub messages have up to 10 MB, a response carries several. */
+    /** Pub/Sub messages have up to 10 MB, and one response can carry several. */
     private static final int MAX_INBOUND_BYTES = 25 * 1024 * 1024;
 
     private static final int MAX_INBOUND_METADATA_BYTES = 4 * 1024 * 1024;
     private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
 
-    /** An emulator host that is blank, or {@code false} as in Spring Cloud GCP, is none. */
+    /** Creates a connection. An emulator host that is blank, or {@code false} as in Spring Cloud GCP, becomes null. */
     public PubSubConnection {
         if (emulatorHost != null
                 && (emulatorHost.isBlank() || emulatorHost.strip().equalsIgnoreCase("false"))) {
@@ -55,23 +58,38 @@ public record PubSubConnection(
         }
     }
 
-    /** Of {@code GOOGLE_CLOUD_PROJECT} and {@code PUBSUB_EMULATOR_HOST}, as Google's own tools read them. */
+    /**
+     * Creates a connection from the environment variables {@code GOOGLE_CLOUD_PROJECT} and
+     * {@code PUBSUB_EMULATOR_HOST}, either of which may be unset. Without an emulator it uses Application Default
+     * Credentials.
+     */
     public static PubSubConnection fromEnvironment() {
         return new PubSubConnection(
                 System.getenv("GOOGLE_CLOUD_PROJECT"), System.getenv("PUBSUB_EMULATOR_HOST"), null, null);
     }
 
-    /** To an emulator, or another server for tests, at {@code host:port}. */
+    /**
+     * Creates a connection to an emulator or another test server, in plain text and without credentials.
+     *
+     * @param projectId project of topics and subscriptions that are given by their short name
+     * @param host {@code host:port} of the server
+     */
     public static PubSubConnection toEmulator(String projectId, String host) {
         return new PubSubConnection(projectId, host, null, null);
     }
 
-    /** Full name of a subscription: a short name gets this connection's project. Without one it stays as it is. */
+    /**
+     * Returns the full name of a subscription, {@code projects/PROJECT/subscriptions/NAME}. The name is returned
+     * unchanged if it is already full, or if this connection has no project.
+     */
     public String fullName(String subscription) {
         return fullName("subscriptions", subscription);
     }
 
-    /** The same of a topic. */
+    /**
+     * Returns the full name of a topic, {@code projects/PROJECT/topics/NAME}. The name is returned unchanged if it is
+     * already full, or if this connection has no project.
+     */
     public String fullTopicName(String topic) {
         return fullName("topics", topic);
     }
@@ -82,7 +100,12 @@ public record PubSubConnection(
                 : "projects/" + projectId + "/" + kind + "/" + name;
     }
 
-    /** A client that publishes, each message by itself and at once. */
+    /**
+     * Creates a client that publishes each request at once, without batching. The caller must close it.
+     *
+     * @throws UncheckedIOException if the client can't be created, for example because credentials can't be loaded
+     * @throws IllegalStateException if the libraries on the class path do not fit Google's client
+     */
     public TopicAdminClient publisher() {
         try {
             TopicAdminSettings.Builder settings = TopicAdminSettings.newBuilder()
@@ -98,11 +121,19 @@ public record PubSubConnection(
     }
 
     /**
-     * A subscriber of the client library that is not started yet. It closes its connection when it ends.
+     * Creates a subscriber of Google's client library, without starting it. The subscriber closes its gRPC connection
+     * when it terminates.
      *
-     * @param streams follows what happens to its streams
-     * @param threads that call the receiver; more than one mix up the order of the stream, but for ordering keys
-     * @param stop how long it may wait for messages in hand when it is stopped
+     * @param subscription short or full name of the subscription
+     * @param settings number of streams, flow control and ack extension
+     * @param streams intercepts the subscriber's gRPC calls
+     * @param threads threads for each stream that call the receiver; with more than one, only messages with the same
+     *     ordering key stay in order
+     * @param receiver called for each message
+     * @param stop how long stopping waits for outstanding messages; google-cloud-pubsub before 1.143.0 waits without a
+     *     limit
+     * @throws IllegalStateException if the name is short and this connection has no project, or if the libraries on the
+     *     class path do not fit Google's client
      */
     public Subscriber subscriber(
             String subscription,
@@ -122,7 +153,7 @@ public record PubSubConnection(
                 .build();
     }
 
-    /** Without transport, credentials and executors. */
+    /** Returns a subscriber builder on which the caller still has to set transport, credentials and executors. */
     Subscriber.Builder subscriberBuilder(
             String subscription, ConsumerSettings settings, MessageReceiver receiver, Duration stop) {
         String fullName = fullName(subscription);
@@ -159,7 +190,10 @@ public record PubSubConnection(
                 .build());
     }
 
-    /** A class of its own, loaded only with google-cloud-pubsub 1.143.0 or later. Older clients wait without a limit. */
+    /**
+     * Sets a subscriber's shutdown timeout. A separate class, so that it is loaded only with google-cloud-pubsub
+     * 1.143.0 or later; older clients wait without a limit.
+     */
     private static final class ShutdownTimeout {
         static void set(Subscriber.Builder builder, Duration timeout) {
             builder.setSubscriberShutdownSettings(SubscriberShutdownSettings.newBuilder()
@@ -169,7 +203,12 @@ public record PubSubConnection(
         }
     }
 
-    /** A client that reads the settings of subscriptions. */
+    /**
+     * Creates a client that reads and manages subscriptions. The caller must close it.
+     *
+     * @throws IOException if the client can't be created, for example because credentials can't be loaded
+     * @throws IllegalStateException if the libraries on the class path do not fit Google's client
+     */
     public SubscriptionAdminClient subscriptions() throws IOException {
         return SubscriptionAdminClient.create(SubscriptionAdminSettings.newBuilder()
                 .setTransportChannelProvider(transport().build())
@@ -177,7 +216,7 @@ public record PubSubConnection(
                 .build());
     }
 
-    /** As the client library's own for subscribers. */
+    /** Returns a gRPC transport with the limits and keep-alive that the client library uses for its own subscribers. */
     private InstantiatingGrpcChannelProvider.Builder transport() {
         Client.require();
         InstantiatingGrpcChannelProvider.Builder transport =
@@ -200,7 +239,9 @@ public record PubSubConnection(
                 : SubscriptionAdminSettings.defaultCredentialsProviderBuilder().build();
     }
 
-    /** Loads the client library. What keeps it from that is told by the JVM only the first time, so it is kept. */
+    /**
+     * Loads the client library and remembers a linkage failure, because the JVM reports the cause only the first time.
+     */
     private static final class Client {
 
         static final @Nullable String FAILURE = load();

@@ -1,4 +1,4 @@
-/** How this app reaches Pub/Sub: every client is built here. */
+/** Builds all Pub/Sub clients, with each channel's endpoint and credentials. */
 @NullMarked
 package io.github.flowablepubsub.connection;
 

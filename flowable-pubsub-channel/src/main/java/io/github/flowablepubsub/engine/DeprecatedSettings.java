@@ -16,20 +16,33 @@ import java.util.List;
 /** The deprecated methods of {@link PubSubSettings}. Unlike its setters, each returns a changed copy. */
 abstract sealed class DeprecatedSettings implements Cloneable permits PubSubSettings {
 
-    /** @deprecated use {@link PubSubSettings#PubSubSettings()} */
+    /**
+     * Creates settings with the default values.
+     *
+     * @deprecated use {@link PubSubSettings#PubSubSettings()}
+     */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester")
     public static PubSubSettings defaults() {
         return new PubSubSettings();
     }
 
-    /** @deprecated use {@link PubSubSettings#setConnection} */
+    /**
+     * Returns a copy of these settings with the given connection.
+     *
+     * @deprecated use {@link PubSubSettings#setConnection}
+     */
     @Deprecated
     public PubSubSettings withConnection(PubSubConnection connection) {
         return copy().setConnection(connection.toConnection());
     }
 
-    /** @deprecated use {@link PubSubSettings#setRelayEnabled}, {@link PubSubSettings#setRelayThreads}, {@link PubSubSettings#setSweepInterval} */
+    /**
+     * Returns a copy of these settings with the given relay settings, including a fixed number of threads.
+     *
+     * @deprecated use {@link PubSubSettings#setRelayEnabled}, {@link PubSubSettings#setRelayThreads},
+     *     {@link PubSubSettings#setSweepInterval}
+     */
     @Deprecated
     public PubSubSettings withRelay(RelaySettings relay) {
         return copy().setRelayEnabled(relay.enabled())
@@ -37,50 +50,84 @@ abstract sealed class DeprecatedSettings implements Cloneable permits PubSubSett
                 .setSweepInterval(relay.sweepInterval());
     }
 
-    /** @deprecated use {@link PubSubSettings#setRetentionEnabled}, {@link PubSubSettings#setRetentionInterval} */
+    /**
+     * Returns a copy of these settings with the given retention settings.
+     *
+     * @deprecated use {@link PubSubSettings#setRetentionEnabled}, {@link PubSubSettings#setRetentionInterval}
+     */
     @Deprecated
     public PubSubSettings withRetention(RetentionSettings retention) {
         return copy().setRetentionEnabled(retention.enabled()).setRetentionInterval(retention.interval());
     }
 
-    /** @deprecated use {@link PubSubSettings#setShowPayload} */
+    /**
+     * Returns a copy of these settings in which dead-letter jobs show or hide message bodies as given.
+     *
+     * @deprecated use {@link PubSubSettings#setShowPayload}
+     */
     @Deprecated
     public PubSubSettings withMirrors(MirrorSettings mirrors) {
         return copy().setShowPayload(mirrors.showPayload());
     }
 
-    /** @deprecated use {@link PubSubSettings#setDatabasePatience} */
+    /**
+     * Returns a copy of these settings with the given time for which messages stay outstanding during a database
+     * outage.
+     *
+     * @deprecated use {@link PubSubSettings#setDatabasePatience}
+     */
     @Deprecated
     public PubSubSettings withDatabasePatience(Duration patience) {
         return copy().setDatabasePatience(patience);
     }
 
-    /** @deprecated use {@link PubSubSettings#setMaxSilence} */
+    /**
+     * Returns a copy of these settings with the given time after which a silent stream is replaced.
+     *
+     * @deprecated use {@link PubSubSettings#setMaxSilence}
+     */
     @Deprecated
     public PubSubSettings withMaxSilence(Duration silence) {
         return copy().setMaxSilence(silence);
     }
 
-    /** @deprecated use {@link PubSubSettings#setFailureClassifier} */
+    /**
+     * Returns a copy of these settings with the given failure classifier.
+     *
+     * @deprecated use {@link PubSubSettings#setFailureClassifier}
+     */
     @Deprecated
     public PubSubSettings withFailureClassifier(FailureClassifier classifier) {
         return copy().setFailureClassifier(classifier);
     }
 
-    /** @deprecated use {@link PubSubSettings#setChannelDefaults} */
+    /**
+     * Returns a copy of these settings with the given defaults for channel files.
+     *
+     * @deprecated use {@link PubSubSettings#setChannelDefaults}
+     */
     @Deprecated
     public PubSubSettings withChannelDefaults(ApplicationDefaults defaults) {
         return copy().setChannelDefaults(defaults.toMap());
     }
 
-    /** @deprecated use {@link PubSubSettings#setStoreHooks}, {@link PubSubSettings#setArchiveHooks} */
+    /**
+     * Returns a copy of these settings with the given store hook and archive hook.
+     *
+     * @deprecated use {@link PubSubSettings#setStoreHooks}, {@link PubSubSettings#setArchiveHooks}
+     */
     @Deprecated
     public PubSubSettings withHooks(Hooks hooks) {
         return copy().setStoreHooks(hooks.store() == StoreHook.NONE ? List.of() : List.of(hooks.store()))
                 .setArchiveHooks(hooks.archive() == ArchiveHook.NONE ? List.of() : List.of(hooks.archive()));
     }
 
-    /** @deprecated use {@link PubSubSettings#setListeners}, {@link PubSubSettings#setMeasures}, {@link PubSubSettings#setTracing} */
+    /**
+     * Returns a copy of these settings with the given listeners, measures and tracing.
+     *
+     * @deprecated use {@link PubSubSettings#setListeners}, {@link PubSubSettings#setMeasures},
+     *     {@link PubSubSettings#setTracing}
+     */
     @Deprecated
     public PubSubSettings withObservers(Observers observers) {
         return copy().setListeners(observers.listeners())

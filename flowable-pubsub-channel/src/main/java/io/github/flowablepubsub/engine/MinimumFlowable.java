@@ -12,7 +12,7 @@ final class MinimumFlowable {
     private MinimumFlowable() {}
 
     static void check() {
-        // Not CURRENT_VERSION: the compiler would inline that constant.
+        // Do not use CURRENT_VERSION: the compiler would inline that constant.
         var versions = FlowableVersions.FLOWABLE_VERSIONS;
         String version = versions.get(versions.size() - 1).getMainVersion();
         if (TOO_OLD.matcher(version).matches()) {

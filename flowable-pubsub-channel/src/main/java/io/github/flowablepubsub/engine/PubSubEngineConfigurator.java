@@ -43,15 +43,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the channel type {@code pubsub} to a Flowable engine. A plain engine finds it through the service loader, with
- * default settings; to set them, add one with {@code addConfigurator}, which then counts alone. One instance serves one
- * process engine.
+ * Adds the channel type {@code pubsub} to a Flowable engine. One instance serves one process engine.
+ *
+ * <p>A plain engine finds this configurator through the service loader, with default settings. To change them, add your
+ * own instance, which then takes precedence. With Spring Boot the starter does this.
+ *
+ * <pre>{@code
+ * PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(new PubSubSettings().setRelayThreads(8));
+ * engineConfiguration.addConfigurator(plugin);
+ * ProcessEngine engine = engineConfiguration.buildProcessEngine();
+ * PubSubInboxService inbox = plugin.runtime().inbox();
+ * }</pre>
  */
 public final class PubSubEngineConfigurator implements EngineConfigurator {
 
     private static final Logger log = LoggerFactory.getLogger(PubSubEngineConfigurator.class);
 
-    /** Spring's configurator takes no other. */
+    /** The only configuration class that Flowable's Spring configurator for the event registry accepts. */
     private static final String OF_SPRING = "org.flowable.eventregistry.spring.SpringEventRegistryEngineConfiguration";
 
     private final boolean enabled;
@@ -64,11 +72,16 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     private @Nullable Connections connections;
     private volatile @Nullable PubSubRuntime runtime;
 
-    /** With default settings; used by the service loader. */
+    /** Creates a configurator with default settings. The service loader uses this constructor. */
     public PubSubEngineConfigurator() {
         this(new PubSubSettings());
     }
 
+    /**
+     * Creates a configurator with the given settings. They are not copied, so do not change them afterwards.
+     *
+     * @throws IllegalArgumentException if a value in {@link PubSubSettings#setChannelDefaults} is invalid
+     */
     public PubSubEngineConfigurator(PubSubSettings settings) {
         this(settings, true);
     }
@@ -80,15 +93,20 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         this.channels = new ChannelRegistry(settings.connection::fullName);
     }
 
-    /** Switches the plugin off: the engine knows the channel type, and nothing else happens. It needs no table. */
+    /**
+     * Creates a configurator that switches the plugin off. The engine still accepts channels of type {@code pubsub},
+     * but nothing is consumed, delivered or published, and no table is needed.
+     */
     public static PubSubEngineConfigurator disabled() {
         return new PubSubEngineConfigurator(new PubSubSettings(), false);
     }
 
     /**
-     * The running plugin.
+     * Returns the plugin's runtime, which starts and stops it and gives access to the inbox. May be called from any
+     * thread.
      *
-     * @throws IllegalStateException before the process engine is built
+     * @throws IllegalStateException if the process engine is not built yet, was built without this configurator, or the
+     *     plugin is {@link #disabled()}
      */
     public PubSubRuntime runtime() {
         PubSubRuntime current = runtime;
@@ -99,12 +117,20 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         return current;
     }
 
-    /** Last: the event registry engine is built before this plugin starts. */
+    /**
+     * Returns a priority that runs this configurator after Flowable's own, so that the event registry is built first.
+     */
     @Override
     public int getPriority() {
         return Integer.MAX_VALUE / 2;
     }
 
+    /**
+     * Registers the channel type and the plugin's schema. Called by Flowable while it builds an engine.
+     *
+     * @throws IllegalStateException if this configurator already serves another engine
+     * @throws org.flowable.common.engine.api.FlowableException if Flowable is older than 7.1.0
+     */
     @Override
     public void beforeInit(AbstractEngineConfiguration engine) {
         if (!isFirst(engine)) {
@@ -129,7 +155,10 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
     }
 
-    /** The service loader adds an instance to every engine, also where one was added by hand: the first one counts. */
+    /**
+     * Returns whether this is the engine's first Pub/Sub configurator, the only one that acts. The service loader adds
+     * an instance even to an engine that already has one.
+     */
     private boolean isFirst(AbstractEngineConfiguration engine) {
         PubSubEngineConfigurator first = first(engine, PubSubEngineConfigurator.class);
         return first == null || first == this;
@@ -140,7 +169,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         return all.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
     }
 
-    /** Teaches the event registry the channel type, before it reads the first file. */
+    /** Registers the channel type with the event registry, before the registry reads its first file. */
     private void install(EventRegistryEngineConfiguration registry) {
         if (eventRegistry != null) {
             throw new IllegalStateException("One PubSubEngineConfigurator serves one engine; create another one");
@@ -165,12 +194,12 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         return connections;
     }
 
-    /** Before there is a runtime nobody needs to be told: it begins with what is deployed and waits by then. */
+    /** Notifies the runtime, if it exists yet. A runtime that is created later reads the current deployments itself. */
     private void tell(Consumer<PubSubRuntime> what) {
         Optional.ofNullable(runtime).ifPresent(what);
     }
 
-    /** Takes its place among Flowable's deployers once there are any, and before the first deployment is read. */
+    /** Adds the plugin's deployers after Flowable has created its own, and before the first deployment is read. */
     private void addDeployers(EventRegistryEngineConfiguration registry, PubSubChannelValidator validator) {
         registry.addEngineLifecycleListener(new EngineLifecycleListener() {
             @Override
@@ -196,6 +225,10 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
     }
 
+    /**
+     * Creates the plugin's {@link #runtime()} for the process engine, and listens for new event subscriptions. Called
+     * by Flowable while it builds an engine.
+     */
     @Override
     public void configure(AbstractEngineConfiguration engine) {
         if (!enabled || eventRegistry == null || !isFirst(engine)) {
@@ -212,7 +245,8 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             processEngine.addEngineLifecycleListener(runtime);
             listenTo(processEngine);
         }
-        // Under an app engine it is there only when that one is configured, after the process engine.
+        // Under an app engine, the CMMN engine appears only when the app engine is configured, after the process
+        // engine.
         AbstractEngineConfiguration cmmn =
                 engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
         if (cmmn != null) {
@@ -227,7 +261,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
     }
 
-    /** To new subscriptions, once: engines may share a dispatcher. */
+    /** Listens for new event subscriptions of an engine, once per dispatcher, because engines may share one. */
     private void listenTo(AbstractEngineConfiguration engine) {
         FlowableEventDispatcher dispatcher = engine.getEventDispatcher();
         if (runtime != null && dispatcher != null && dispatchers.add(dispatcher)) {

@@ -17,9 +17,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the plugin on one node, read when its engine is built. With Spring Boot set the properties {@code flowable.pubsub.*}
- * instead. A setter refuses a value out of range with an {@link IllegalArgumentException} that names the property and what is
- * allowed.
+ * The settings of the plugin on one node, for an engine without Spring Boot. With Spring Boot, set the properties
+ * {@code flowable.pubsub.*} instead.
+ *
+ * <p>Each setter changes this object and returns it. Not thread safe: set everything before you create the
+ * {@link PubSubEngineConfigurator}. No argument may be null unless its setter says so.
+ *
+ * <pre>{@code
+ * PubSubSettings settings = new PubSubSettings()
+ *         .setConnection(PubSubConnection.toEmulator("local", "127.0.0.1:8085"))
+ *         .setChannelDefaults(Map.of("policy.buffer.timeToLive", "P1D"));
+ * engineConfiguration.addConfigurator(new PubSubEngineConfigurator(settings));
+ * }</pre>
  */
 public final class PubSubSettings extends DeprecatedSettings {
 
@@ -53,75 +62,117 @@ public final class PubSubSettings extends DeprecatedSettings {
     List<StoreHook> storeHooks = List.of();
     List<ArchiveHook> archiveHooks = List.of();
 
-    /** How to reach Pub/Sub; by default as the environment says, see {@link PubSubConnection#fromEnvironment()}. */
+    /** Sets the connection to Pub/Sub. The default is {@link PubSubConnection#fromEnvironment()}. */
     public PubSubSettings setConnection(PubSubConnection connection) {
         this.connection = this.connection.withApp(connection);
         return this;
     }
 
-    /** Separate {@code host:port} endpoints for pulling and for publishing; null for that of the connection. */
+    /**
+     * Sets separate endpoints for pulling and for publishing. A channel's own endpoint and an emulator take precedence.
+     *
+     * @param subscriber {@code host:port} for pulling; null for the endpoint of the connection
+     * @param publisher {@code host:port} for publishing; null for the endpoint of the connection
+     */
     public PubSubSettings setEndpoints(@Nullable String subscriber, @Nullable String publisher) {
         connection = connection.withEndpoints(subscriber, publisher);
         return this;
     }
 
-    /** How the credentials of channels that name none are chosen; by default they are those of the connection. */
+    /**
+     * Sets how credentials are selected for channels that name none. The default is
+     * {@link DefaultCredentials#OF_CONNECTION}.
+     */
     public PubSubSettings setDefaultCredentials(DefaultCredentials defaultCredentials) {
         connection = connection.withDefaultCredentials(defaultCredentials);
         return this;
     }
 
-    /** Whether the topics and subscriptions that channels name are created if they are missing; in an emulator only. */
+    /**
+     * Sets whether missing topics and subscriptions of channels are created; off by default. Without an emulator this
+     * only logs a warning.
+     */
     public PubSubSettings setAutoCreate(boolean autoCreate) {
         connection = connection.withAutoCreate(autoCreate);
         return this;
     }
 
-    /** The topic of each created subscription, by its short name; by default that name without {@code -sub} or {@code -subscription}. */
+    /**
+     * Sets the topics of the subscriptions that {@link #setAutoCreate} creates.
+     *
+     * @param topics topic names by the subscription's short name. A subscription that is not listed gets the topic of
+     *     its own name without {@code -sub} or {@code -subscription}
+     */
     public PubSubSettings setAutoCreateTopics(Map<String, String> topics) {
         connection = connection.withAutoCreateTopics(topics);
         return this;
     }
 
-    /** Whether the plugin starts with the engine; Spring Boot's starter starts it with the application context instead. */
+    /**
+     * Sets whether the plugin starts as soon as the engine is built; on by default. If off, call
+     * {@link PubSubRuntime#start()}, as the Spring Boot starter does when the application context starts.
+     */
     public PubSubSettings setAutoStart(boolean autoStart) {
         this.autoStart = autoStart;
         return this;
     }
 
-    /** How long a stop may wait for messages in hand. */
+    /**
+     * Sets how long each step of a shutdown waits for messages in flight; 10 seconds by default.
+     *
+     * @throws IllegalArgumentException unless the timeout is between 1 millisecond and 1 hour
+     */
     public PubSubSettings setStopTimeout(Duration stopTimeout) {
         this.stopTimeout = inRange("stop-timeout", stopTimeout, "PT0.001S", "PT1H");
         return this;
     }
 
-    /** False for a node that consumes no subscription, and only relays. */
+    /**
+     * Sets whether this node consumes subscriptions; on by default. If off, the node only delivers messages that other
+     * nodes have stored.
+     */
     public PubSubSettings setSubscriberEnabled(boolean subscriberEnabled) {
         this.subscriberEnabled = subscriberEnabled;
         return this;
     }
 
-    /** How long received messages are kept in hand while the database takes none. Then they are nacked, and consuming pauses. */
+    /**
+     * Sets how long received messages stay outstanding while the database is unavailable; 30 seconds by default. After
+     * that they are nacked, and consuming pauses until the database answers.
+     *
+     * @throws IllegalArgumentException unless the time is between 1 millisecond and 1 hour
+     */
     public PubSubSettings setDatabasePatience(Duration databasePatience) {
         this.databasePatience = inRange("subscriber.database-patience", databasePatience, "PT0.001S", "PT1H");
         return this;
     }
 
-    /** After which time without messages a stream is replaced, as it may be dead without saying so; zero for never. */
+    /**
+     * Sets the time without messages after which a stream is replaced, because it may have died silently; 10 minutes by
+     * default, zero for never.
+     *
+     * @throws IllegalArgumentException if the time is negative or longer than 1 day
+     */
     public PubSubSettings setMaxSilence(Duration maxSilence) {
         this.maxSilence = inRange("subscriber.max-silence", maxSilence, "PT0S", "P1D");
         return this;
     }
 
-    /** False for a node that only stores, and does not consume channels with {@code policy.ack: afterCorrelation}. */
+    /**
+     * Sets whether this node delivers messages; on by default. If off, the node only stores messages, and does not
+     * consume channels with {@code policy.ack: afterCorrelation}.
+     */
     public PubSubSettings setRelayEnabled(boolean relayEnabled) {
         this.relayEnabled = relayEnabled;
         return this;
     }
 
     /**
-     * Fixes how many messages are delivered at once, each with a database connection; as many again with {@code ack: afterCorrelation}.
-     * Unset, the relay has 4 threads, and grows to two thirds of the connection pool while process steps block.
+     * Sets a fixed number of concurrent deliveries, each of which holds a database connection. As many again can run
+     * for channels with {@code policy.ack: afterCorrelation}. If this is not set, the relay starts with 4 threads, and
+     * grows to two thirds of the connection pool while process steps block.
+     *
+     * @throws IllegalArgumentException unless the number is between 1 and 256
      */
     public PubSubSettings setRelayThreads(int relayThreads) {
         if (relayThreads < 1 || relayThreads > 256) {
@@ -133,103 +184,162 @@ public final class PubSubSettings extends DeprecatedSettings {
         return this;
     }
 
-    /** After which time a running delivery is reported as stuck. */
+    /**
+     * Sets the time after which a running delivery is reported as stuck; 1 minute by default.
+     *
+     * @throws IllegalArgumentException unless the time is between 100 milliseconds and 1 day
+     */
     public PubSubSettings setStuckAfter(Duration stuckAfter) {
         this.stuckAfter = inRange("relay.stuck-after", stuckAfter, "PT0.1S", "P1D");
         return this;
     }
 
-    /** After which time a running delivery is interrupted, which counts as a failure of its process; zero for never. */
+    /**
+     * Sets the time after which a running delivery is interrupted, which counts as a failure of its process. The
+     * default is zero, for never.
+     *
+     * @throws IllegalArgumentException if the time is negative or longer than 1 day
+     */
     public PubSubSettings setDeliveryTimeout(Duration deliveryTimeout) {
         this.deliveryTimeout = inRange("relay.delivery-timeout", deliveryTimeout, "PT0S", "P1D");
         return this;
     }
 
-    /** Pause between looks at the table when this node is idle. */
+    /**
+     * Sets how often an idle node polls the inbox table for due messages; 5 seconds by default.
+     *
+     * @throws IllegalArgumentException unless the interval is between 100 milliseconds and 1 hour
+     */
     public PubSubSettings setSweepInterval(Duration sweepInterval) {
         this.sweepInterval = inRange("relay.sweep-interval", sweepInterval, "PT0.1S", "PT1H");
         return this;
     }
 
-    /** False for a node that clears and removes no finished rows. Some node has to. */
+    /**
+     * Sets whether this node clears the bodies of finished messages and removes their rows; on by default. At least one
+     * node must, or the table grows without a limit.
+     */
     public PubSubSettings setRetentionEnabled(boolean retentionEnabled) {
         this.retentionEnabled = retentionEnabled;
         return this;
     }
 
-    /** Pause between two rounds of clearing and removing finished rows. What is due is decided by each channel's policy. */
+    /**
+     * Sets the pause between two rounds of clearing and removing finished messages; 1 minute by default. Each channel's
+     * policy decides which messages are due.
+     *
+     * @throws IllegalArgumentException unless the interval is between 1 second and 1 day
+     */
     public PubSubSettings setRetentionInterval(Duration retentionInterval) {
         this.retentionInterval = inRange("retention.interval", retentionInterval, "PT1S", "P1D");
         return this;
     }
 
-    /** How long entries of the audit trail are kept: 365 days by default. */
+    /**
+     * Sets how long entries of the audit trail are kept; 365 days by default.
+     *
+     * @throws IllegalArgumentException unless the time is between 1 and 18,000 days
+     */
     public PubSubSettings setAuditRetention(Duration auditRetention) {
         this.auditRetention = inRange("retention.audit", auditRetention, "P1D", "P18000D");
         return this;
     }
 
-    /** Whether dead-letter jobs show bodies, and errors that may quote them, to whoever may see jobs; for new jobs. */
+    /**
+     * Sets whether new dead-letter jobs show message bodies, and errors that may quote them, to everyone who can see
+     * jobs; off by default.
+     */
     public PubSubSettings setShowPayload(boolean showPayload) {
         this.showPayload = showPayload;
         return this;
     }
 
-    /** Address of the starter's console as operators reach it: dead-letter jobs lead to their message there. Null when there is none. */
+    /**
+     * Sets the address of the starter's console, so that dead-letter jobs link to their message there.
+     *
+     * @param consoleUrl the address as operators reach it; null, the default, for no link
+     */
     public PubSubSettings setConsoleUrl(@Nullable String consoleUrl) {
         this.consoleUrl = consoleUrl;
         return this;
     }
 
-    /** Resolves <code>${name}</code> in channel files; by default from system properties, then from the environment. */
+    /**
+     * Sets the resolver of <code>${name}</code> placeholders in channel files. By default they are resolved from system
+     * properties, then from environment variables.
+     *
+     * @param placeholders replaces all placeholders in a text, and throws an exception if one has no value
+     */
     public PubSubSettings setPlaceholders(UnaryOperator<String> placeholders) {
         this.placeholders = placeholders;
         return this;
     }
 
-    /** What holds for channels whose files say nothing, by path such as {@code policy.buffer.timeToLive}. */
+    /**
+     * Sets defaults for the {@code policy} and {@code consumer} options that a channel file leaves out. They are
+     * validated when the {@link PubSubEngineConfigurator} is created.
+     *
+     * @param channelDefaults values by path, such as {@code policy.buffer.timeToLive}
+     */
     public PubSubSettings setChannelDefaults(Map<String, ?> channelDefaults) {
         this.channelDefaults = channelDefaults;
         return this;
     }
 
-    /** Tells failures of the infrastructure from those of a process; by default by the table in {@code docs/failures.md}. */
+    /**
+     * Sets the classifier that decides how a failed delivery is retried. The default is
+     * {@link FailureClassifier#standard()}.
+     */
     public PubSubSettings setFailureClassifier(FailureClassifier failureClassifier) {
         this.failureClassifier = failureClassifier;
         return this;
     }
 
-    /** Who hears of events, in this order. The engine's own dispatcher comes before them. */
+    /**
+     * Sets the listeners for inbox events, replacing any that were set before. They are called in list order, after the
+     * listeners of the engine's own event dispatcher.
+     */
     public PubSubSettings setListeners(List<InboxListener> listeners) {
         this.listeners = List.copyOf(listeners);
         return this;
     }
 
-    /** Who hears the numbers that metrics are made of. */
+    /** Sets the receiver of the measurements from which metrics are made. The default is {@link Measures#NONE}. */
     public PubSubSettings setMeasures(Measures measures) {
         this.measures = measures;
         return this;
     }
 
-    /** Puts the correlation of a message into the trace of its publisher. */
+    /** Sets the tracing of delivered and published messages. The default is {@link Tracing#NONE}. */
     public PubSubSettings setTracing(Tracing tracing) {
         this.tracing = tracing;
         return this;
     }
 
-    /** Called in this order in the transaction that stores messages. */
+    /**
+     * Sets the hooks that run, in list order, in the transaction that stores messages. Replaces any that were set
+     * before.
+     */
     public PubSubSettings setStoreHooks(List<StoreHook> storeHooks) {
         this.storeHooks = List.copyOf(storeHooks);
         return this;
     }
 
-    /** Called in this order before finished messages lose their bodies. */
+    /**
+     * Sets the hooks that run, in list order, before finished messages lose their bodies. Replaces any that were set
+     * before.
+     */
     public PubSubSettings setArchiveHooks(List<ArchiveHook> archiveHooks) {
         this.archiveHooks = List.copyOf(archiveHooks);
         return this;
     }
 
-    /** Bytes of message bodies that this node holds at once, over all channels; 0, the default, for an eighth of the maximum heap. */
+    /**
+     * Sets how many bytes of message bodies this node holds in memory at once, over all channels.
+     *
+     * @param bytes the limit; 0, the default, for an eighth of the maximum heap
+     * @throws IllegalArgumentException if the limit is negative
+     */
     public PubSubSettings setMaxMessageMemory(long bytes) {
         if (bytes < 0) {
             throw new IllegalArgumentException("flowable.pubsub.max-message-memory is " + bytes

@@ -1,8 +1,6 @@
 /**
- * Puts the parts together and hooks them into a Flowable engine, with or without Spring.
- *
- * <p>Comes in: an engine's configuration and this plugin's settings. Goes out: a running channel type. Nobody but the
- * starter depends on it.
+ * Wires the plugin together and hooks it into a Flowable engine, with or without Spring. It takes an engine's
+ * configuration and the plugin's settings. Only the starter depends on this package.
  */
 @NullMarked
 package io.github.flowablepubsub.engine;

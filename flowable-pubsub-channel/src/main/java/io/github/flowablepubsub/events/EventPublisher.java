@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells listeners and measures what has happened. Whatever they do, the caller goes on: it never waits, and hears no exception.
- * Thread safe.
+ * Passes events to listeners and measurements to {@link Measures}. The caller never waits for a listener, and is
+ * shielded from the exceptions of both. Thread safe.
  */
 @Internal
 public final class EventPublisher {
@@ -46,7 +46,7 @@ public final class EventPublisher {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Something has happened and is committed. */
+    /** Publishes an event whose change is committed: to the measures at once, and to the listeners asynchronously. */
     public void publish(InboxEvent event) {
         measure(m -> m.happened(event));
         if (event instanceof InboxEvent.Parked parked && parked.reason() == Reason.DUPLICATE_CONFLICT) {
@@ -57,7 +57,7 @@ public final class EventPublisher {
                 thread.execute(() -> listeners.forEach(listener -> tell(listener, event)));
             } catch (RejectedExecutionException e) {
                 long count = lost.incrementAndGet();
-                if (Long.bitCount(count) == 1) { // not each: they come in thousands
+                if (Long.bitCount(count) == 1) { // log at powers of two: events are lost by the thousand
                     log.warn(
                             "Listeners are {} events behind, or the engine is closed; {} are lost so far, this one among them: {}."
                                     + " Let them do less, or hand over to a thread of their own",
@@ -93,7 +93,7 @@ public final class EventPublisher {
         }
     }
 
-    /** Waits so long at most until listeners have heard what was told before. */
+    /** Waits, up to the timeout, until the listeners have handled all events published so far. */
     public void flush(Duration timeout) {
         try {
             thread.submit(() -> {}).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -104,7 +104,7 @@ public final class EventPublisher {
         }
     }
 
-    /** Ends the thread for good; interrupts a listener that blocks it. */
+    /** Stops the listener thread permanently, interrupting a listener that blocks it. */
     public void close() {
         thread.shutdownNow();
     }

@@ -12,16 +12,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that an app may want to know. What is told of a message was committed before. Never has a payload, nor a text that
- * can quote one. What plain SQL does to a row is not told.
+ * A notification about a message, a consumer or a waiting instance, as an {@link InboxListener} receives it.
+ *
+ * <p>An event about a message is published after the change was committed. It never contains the body, or a text that
+ * could quote it. Changes made by plain SQL cause no event. Later releases may add kinds of event.
  */
 public sealed interface InboxEvent {
 
     /**
-     * Which message.
+     * The identity of the message that an event is about.
      *
-     * @param row id of its row; null where it was stored a moment ago, or has none
-     * @param correlationKey readable correlation key; null where there is none, or it is not at hand
+     * @param channel the channel that received the message
+     * @param row id of its inbox row; null if the event is published as the message is stored, or if it has no row
+     * @param messageId the Pub/Sub message id
+     * @param eventKey key of its event; null if it could not be read
+     * @param correlationKey the readable correlation key; null if there is none, or it is not known
      */
     record Message(
             ChannelId channel,
@@ -30,86 +35,99 @@ public sealed interface InboxEvent {
             @Nullable String eventKey,
             @Nullable String correlationKey) {
 
+        /** Returns the identity of a stored message. */
         public static Message of(InboxMessage row) {
             return new Message(row.channel(), row.id(), row.messageId(), row.eventKey(), row.correlationKey());
         }
     }
 
     /**
-     * A message has reached its receivers.
+     * Reports that a message has reached its receivers and is {@code DONE}.
      *
-     * @param reason {@code UNIQUE_INSTANCE_EXISTS} when there was nothing to do; else null
+     * @param reason {@code UNIQUE_INSTANCE_EXISTS} if the instance that it would start already exists; otherwise null
      */
     record Delivered(Message message, @Nullable Reason reason) implements InboxEvent {}
 
     /**
-     * A delivery failed and is tried again.
+     * Reports that a delivery has failed, was rolled back and will be retried.
      *
      * @param reason {@code PROCESS_FAILED} or {@code INFRASTRUCTURE_FAILED}
-     * @param nextAttempt when, by the database's clock; null is at once
+     * @param attempts delivery attempts so far
+     * @param nextAttempt time of the retry, by the database's clock; null for at once
      */
     record DeliveryFailed(Message message, Reason reason, int attempts, @Nullable OffsetDateTime nextAttempt)
             implements InboxEvent {}
 
     /**
-     * A message has waited for longer than {@code policy.buffer.alarmAfter}, and goes on waiting. Told once.
+     * Reports, once, that a message has waited for longer than {@code policy.buffer.alarmAfter}. The message keeps
+     * waiting.
      *
      * @param reason {@code NO_MATCH}, {@code NO_EVENT_DEFINITION} or {@code SUSPENDED}
-     * @param waitingSince its first look-up in vain, by the database's clock
-     * @param expiresAt end of its time to live; null while its receiver is suspended
+     * @param waitingSince time of the first delivery attempt that found no receiver, by the database's clock
+     * @param expiresAt end of its time to live; null if it does not expire, as while its receiver is suspended
      */
     record Alarmed(Message message, Reason reason, OffsetDateTime waitingSince, @Nullable OffsetDateTime expiresAt)
             implements InboxEvent {}
 
     /**
-     * A message needs a person.
+     * Reports that a message was parked and needs an operator.
      *
-     * @param by who took it out of the way; null when the plugin parked it
+     * @param by the operator who parked it; null if the plugin did
      */
     record Parked(Message message, Reason reason, @Nullable String by) implements InboxEvent {
 
-        /** Parked by the plugin. */
+        /** Creates the event for a message that the plugin parked itself. */
         public Parked(Message message, Reason reason) {
             this(message, reason, null);
         }
     }
 
     /**
-     * A message is tried again as if it were new: through {@code PubSubInboxService}, or as its dead-letter job was moved.
+     * Reports that an operator has retried a message, through {@code PubSubInboxService} or by moving its dead-letter
+     * job.
      *
-     * @param by who did it; null where that is not known, as of a job
+     * @param by the operator; null if unknown, as for a dead-letter job
      */
     record Repaired(Message message, @Nullable String by) implements InboxEvent {
 
-        /** Repaired by an unknown actor. */
+        /** Creates the event for a retry by an unknown operator. */
         public Repaired(Message message) {
             this(message, null);
         }
     }
 
     /**
-     * A message was dropped on purpose; its row stays for the deduplication window.
+     * Reports that a message was dropped on purpose. Its row stays for the deduplication window.
      *
-     * @param reason why the policy dropped it; null when a person did
-     * @param by who did; null when the plugin did, or that is not known
+     * @param reason why the channel's policy or filter dropped it; null if an operator did
+     * @param by the operator; null if the plugin dropped it, or the operator is unknown
      */
     record Discarded(Message message, @Nullable Reason reason, @Nullable String by) implements InboxEvent {}
 
     /**
-     * A subscription was committed whose event and correlation another one has, too, and channels allow one receiver: the
-     * next message will be ambiguous, unless all but one are removed before it comes. Told once by each node that committed one.
+     * Reports that several subscriptions wait for the same event and correlation values, although the channel allows
+     * one receiver. The next message will be ambiguous unless all but one are removed first. Each node that committed
+     * one of the subscriptions reports this once.
      *
-     * @param subscriptions two or more; of very many a part
+     * @param subscriptions two or more; only some of them if there are very many
      */
     record DoubleSubscription(String eventKey, List<Subscription> subscriptions) implements InboxEvent {
 
-        /** @deprecated use {@link Subscription#configuration()}, which is the same for all of them */
+        /**
+         * Returns the hash of the correlation parameters that the subscriptions share.
+         *
+         * @deprecated use {@link Subscription#configuration()}, which is the same for all of them
+         */
         @Deprecated
         public String configuration() {
             return subscriptions.get(0).configuration();
         }
 
-        /** @deprecated use {@link #subscriptions()} */
+        /**
+         * Returns the subscriptions in the form that earlier releases used.
+         *
+         * @deprecated use {@link #subscriptions()}
+         */
         @Deprecated
         public List<Receiver> receivers() {
             return subscriptions.stream()
@@ -125,7 +143,11 @@ public sealed interface InboxEvent {
         }
     }
 
-    /** @deprecated use {@link Subscription} */
+    /**
+     * One subscription of a {@link DoubleSubscription}, in the form that earlier releases used.
+     *
+     * @deprecated use {@link Subscription}
+     */
     @Deprecated
     record Receiver(
             String definition,
@@ -137,16 +159,19 @@ public sealed interface InboxEvent {
             @Nullable Instant since) {}
 
     /**
-     * A channel can't receive messages: Pub/Sub can't be reached or refuses the subscription, or the database takes none. It goes on
-     * trying.
+     * Reports that a channel can't receive messages, because Pub/Sub is unreachable or refuses the subscription, or the
+     * database is unavailable. The consumer keeps retrying.
      *
-     * @param error what is wrong, and what to do
+     * @param error the cause, and how to fix it
      */
     record ConsumerFailed(ChannelId channel, String subscription, String error) implements InboxEvent {}
 
-    /** A channel gets messages again. */
+    /** Reports that a channel receives messages again after a {@link ConsumerFailed}. */
     record ConsumerRecovered(ChannelId channel, String subscription) implements InboxEvent {}
 
-    /** An instance has waited for a message for longer than {@code policy.expectWithin}. Each node reports it, and again after a restart. */
+    /**
+     * Reports that an instance has waited for a message for longer than {@code policy.expectWithin}. Each node reports
+     * it once, and again after a restart.
+     */
     record Overdue(WaitingInstance waiting) implements InboxEvent {}
 }

@@ -1,14 +1,25 @@
 package io.github.flowablepubsub.events;
 
-/** Hears of events. */
+/**
+ * Receives the plugin's {@link InboxEvent}s. Register it as a Spring bean or with {@code PubSubSettings.setListeners}.
+ *
+ * <pre>{@code
+ * InboxListener alerts = event -> {
+ *     if (event instanceof InboxEvent.Parked parked) {
+ *         log.warn("Message {} is parked as {}", parked.message().messageId(), parked.reason());
+ *     }
+ * };
+ * }</pre>
+ */
 @FunctionalInterface
 public interface InboxListener {
 
     /**
-     * Something has happened. Runs after the commit, outside of any transaction, on a thread of its own that all listeners of the
-     * engine share, in the order in which this node's threads told of it: one that blocks keeps back other listeners, and no
-     * message. With more than 10,000 events behind it, and when the process dies, events are lost: what must not be missed is in
-     * the table. An exception is logged and changes nothing.
+     * Handles one event, after the commit and outside any transaction. An exception is logged and has no other effect.
+     *
+     * <p>All listeners of an engine share one thread, and get events in the order in which this node published them. A
+     * listener that blocks delays the other listeners, but no message. Events are lost if more than 10,000 are queued,
+     * or if the JVM dies, so query the inbox for anything that must not be missed.
      */
     void on(InboxEvent event);
 }

@@ -6,62 +6,79 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Hears the numbers that metrics are made of, after the commit and on the thread that did the work: must return at once. An
- * exception is logged and changes nothing. Does nothing by default.
+ * Receives the measurements from which metrics are made. Register it as a Spring bean or with
+ * {@code PubSubSettings.setMeasures}.
+ *
+ * <p>Methods are called after the commit, on the thread that did the work, so they must be thread safe and return at
+ * once. An exception is logged and has no other effect. By default nothing is recorded.
  */
 public interface Measures {
 
+    /** Discards all measurements. */
     Measures NONE = new Measures() {};
 
     /**
-     * Messages were taken from Pub/Sub and acked.
+     * Records that messages were received from Pub/Sub and acked.
      *
-     * @param duplicates those of them that were there already
+     * @param messages number of messages, including duplicates
+     * @param duplicates how many of them were duplicates
      */
     default void received(ChannelId channel, int messages, int duplicates) {}
 
     /**
-     * A batch was stored.
+     * Records that a batch of messages was stored.
      *
-     * @param took from its first message in hand to its commit
+     * @param took time from the start of work on the batch to its commit
      */
     default void stored(ChannelId channel, Duration took) {}
 
-    /** Messages were given back to Pub/Sub, which delivers them again. */
+    /** Records that messages were nacked, so that Pub/Sub redelivers them. */
     default void nacked(ChannelId channel, int messages) {}
 
-    /** A message without a row was nacked (ack after correlation). */
+    /**
+     * Records that a message of a channel with {@code policy.ack: afterCorrelation} could not be delivered, and was
+     * nacked without leaving a row.
+     */
     default void rejected(ChannelId channel, Reason reason) {}
 
-    /** Messages had the deduplication key of another one with different content, whatever became of them. */
+    /**
+     * Records that messages had the deduplication key of an earlier message but different content, whether they were
+     * parked or dropped.
+     */
     default void conflicts(ChannelId channel, int messages) {}
 
     /**
-     * A message has reached its receivers.
+     * Records that a message has reached its receivers.
      *
-     * @param took its transaction, from the lock to the commit, tries that failed included
-     * @param delay from its publication to the commit, by the clocks of Pub/Sub and the database; never negative
+     * @param took time from locking the message's key to the commit, including tries that failed
+     * @param delay time from publication to the commit, by the clocks of Pub/Sub and the database; never negative
      */
     default void correlated(ChannelId channel, Duration took, Duration delay) {}
 
-    /** The same as listeners hear, but at once and all of it. */
+    /**
+     * Records an inbox event. Unlike an {@link InboxListener}, this method is called synchronously and misses no event.
+     */
     default void happened(InboxEvent event) {}
 
     /**
-     * This node begins to consume a channel.
+     * Records that this node has started to consume a channel. The plugin calls the overload with {@code paused}, whose
+     * default implementation calls this method.
      *
-     * @param up whether nothing keeps it from getting messages; never blocks
+     * @param up returns whether the channel can receive messages; never blocks
      */
     default void consumes(ChannelId channel, BooleanSupplier up) {}
 
     /**
-     * The same, for those that also want to know about pauses.
+     * Records that this node has started to consume a channel, with a supplier for its pauses. By default it calls
+     * {@link #consumes(ChannelId, BooleanSupplier)}.
      *
-     * @param paused whether it has stopped pulling on purpose; never blocks
+     * @param up returns whether the channel can receive messages; never blocks
+     * @param paused returns whether pulling is paused on purpose; never blocks
      */
     default void consumes(ChannelId channel, BooleanSupplier up, BooleanSupplier paused) {
         consumes(channel, up);
     }
 
+    /** Records that this node has stopped consuming a channel, so that the channel's gauges can be removed. */
     default void consumesNoMore(ChannelId channel) {}
 }

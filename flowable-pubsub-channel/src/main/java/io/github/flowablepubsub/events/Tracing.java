@@ -4,10 +4,15 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Puts the correlation of a message into the trace of its publisher, and the trace of a process into what it publishes. */
+/**
+ * Adds the delivery of a message to the trace of its publisher, and passes the trace of a process on to the messages
+ * that it publishes. Register it as a Spring bean or with {@code PubSubSettings.setTracing}. Implementations must be
+ * thread safe.
+ */
 @FunctionalInterface
 public interface Tracing {
 
+    /** Runs the work without tracing it. */
     Tracing NONE = new Tracing() {
         @Override
         public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
@@ -16,19 +21,22 @@ public interface Tracing {
     };
 
     /**
-     * A message is looked up and delivered: by the work, which has to run once, on this thread and within the transaction. What
-     * is current meanwhile is so for the steps of the process that the message moves. The commit comes later.
+     * Traces one delivery attempt, which finds and triggers the receivers of a message. It runs inside the transaction
+     * of the delivery; the commit follows later. A span that is current during the work is also current in the process
+     * steps that the message triggers.
      *
-     * @param attributes Pub/Sub's, among them what the publisher's tracing has put there
-     * @return what the work returns; its exceptions come out
+     * @param attributes the Pub/Sub attributes, including the publisher's trace context
+     * @param work the delivery attempt; run it exactly once, on the calling thread, and let its exceptions propagate
+     * @return the result of the work
      */
     <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work);
 
     /**
-     * An event is published: by the work, which has to run once, on this thread.
+     * Traces the publishing of one event. The default implementation only runs the work.
      *
      * @param channel key of the outbound channel
-     * @param attributes Pub/Sub's; what is added before the work goes with the message
+     * @param attributes the mutable Pub/Sub attributes; entries added before the work runs are sent with the message
+     * @param work publishes the message; run it exactly once, on the calling thread, and let its exceptions propagate
      */
     default void publish(String channel, Map<String, String> attributes, Runnable work) {
         work.run();

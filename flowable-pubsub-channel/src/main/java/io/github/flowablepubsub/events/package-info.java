@@ -1,8 +1,6 @@
 /**
- * What the plugin tells the app: events, and numbers for metrics.
- *
- * <p>Comes in: what was committed, from all other packages. Goes out: events to listeners, on a thread of their own; numbers to
- * whoever measures. Must not know: who tells, Micrometer, Spring.
+ * Notifies the application of committed changes: events go to listeners on a separate thread, and measurements to the
+ * metrics. It must not depend on the packages that publish, on Micrometer or on Spring.
  */
 @NullMarked
 package io.github.flowablepubsub.events;
