@@ -5,10 +5,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** @deprecated pass the map to {@code PubSubSettings.setChannelDefaults} */
+/**
+ * Application-wide defaults for channel files, in the form that earlier releases took.
+ *
+ * @deprecated pass the map to {@code PubSubSettings.setChannelDefaults}
+ */
 @Deprecated
 public final class ApplicationDefaults {
 
+    /** Defaults that set no value. */
     public static final ApplicationDefaults NONE = new ApplicationDefaults(Map.of());
 
     private final Map<String, ?> values;
@@ -17,11 +22,15 @@ public final class ApplicationDefaults {
         this.values = values;
     }
 
-    /** Takes values by path, such as {@code policy.buffer.timeToLive}. They are validated when the configurator is created. */
+    /**
+     * Creates defaults from values by path, such as {@code policy.buffer.timeToLive}. Null values are dropped; the
+     * others are validated when the configurator is created.
+     */
     public static ApplicationDefaults of(Map<String, ? extends @Nullable Object> properties) {
         return new ApplicationDefaults(Map.copyOf(Maps.filterValues(properties, Objects::nonNull)));
     }
 
+    /** Returns the default values by path, as an unmodifiable map. */
     public Map<String, ?> toMap() {
         return values;
     }

@@ -6,18 +6,18 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Internal: what Pub/Sub accepts as an attribute. */
+/** Pub/Sub's rules for the names and values of message attributes. */
 @Internal
 public final class AttributeRules {
     private static final int MAX_NAME_BYTES = 256;
     private static final int MAX_VALUE_BYTES = 1024;
 
-    /** Google's own client libraries publish these. */
+    /** Reserved attribute names that Pub/Sub accepts anyway, because Google's client libraries publish them. */
     private static final Set<String> TRACE_CONTEXT = Set.of("googclient_traceparent", "googclient_tracestate");
 
     private AttributeRules() {}
 
-    /** Why Pub/Sub would refuse the attribute, and the fix; null when it is accepted. */
+    /** Returns why Pub/Sub would refuse the attribute, and the fix; null if it is accepted. */
     public static @Nullable String problem(String name, String value) {
         if (name.toLowerCase(Locale.ROOT).startsWith("goog") && !TRACE_CONTEXT.contains(name)) {
             return "starts with goog, which Pub/Sub reserves; rename it";

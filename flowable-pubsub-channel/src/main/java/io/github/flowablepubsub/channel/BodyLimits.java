@@ -2,7 +2,15 @@ package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.reading.Limits;
 
-/** {@code consumer.limits}: a body past one of them is unreadable. */
+/**
+ * The limits for reading one message body, set by {@code consumer.limits} in a channel file. A message whose body
+ * exceeds one of them is unreadable.
+ *
+ * @param maxDepth maximum levels of nesting
+ * @param maxTokens maximum number of tokens: names, values, brackets and tags
+ * @param maxTreeTokens maximum number of tokens that fields and beans may load into memory
+ * @param maxInflatedBytes maximum size of a gzip body when inflated
+ */
 public record BodyLimits(
         @Property(value = "Levels of nesting in a body.", min = "1", max = "1000") int maxDepth,
         @Property(value = "Tokens in a body: names, values, brackets and tags.", min = "1", max = "2147483647")

@@ -5,12 +5,16 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A number of bytes. */
+/**
+ * A size in bytes, written in channel files as a plain number or with a unit, such as {@code 100MB}.
+ *
+ * @param bytes the number of bytes; 1 KB in a channel file is 1024 bytes
+ */
 public record ByteSize(long bytes) {
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,19}) ?([KMG]?)B?", Pattern.CASE_INSENSITIVE);
 
-    /** Reads {@code 100MB}; 1 KB is 1024 bytes. */
+    /** Parses a size such as {@code 100MB}; 1 KB is 1024 bytes. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static ByteSize of(Object value) {
         Matcher size = TEXT.matcher(value.toString());

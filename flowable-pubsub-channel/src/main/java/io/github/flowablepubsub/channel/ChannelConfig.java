@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@code .channel} file of type {@code pubsub} says, with placeholders resolved and defaults filled in. See {@link Property} for
- * how to add a property.
+ * The content of an inbound {@code .channel} file of type {@code pubsub}, with placeholders resolved and defaults
+ * filled in. See {@link Property} for how to add a property.
  */
 @Internal
 public record ChannelConfig(
@@ -70,14 +70,14 @@ public record ChannelConfig(
         @Property("Where the fields of events are in a message.") @Nullable MappingSettings mapping,
         @Property("Schema for deserializerType avro and protobuf.") @Nullable SchemaSettings schema) {
 
-    /** One subscription, or several: they are in {@code subscriptions} either way. */
+    /** Normalizes the two options, so that {@code subscriptions} also holds a single {@code subscription}. */
     public ChannelConfig {
         subscriptions = subscription != null
                 ? List.of(subscription)
                 : subscriptions == null ? List.of() : List.copyOf(subscriptions);
     }
 
-    /** With defaults for the components after {@code consumer}. */
+    /** Creates a configuration without the dead-letter output names, a mapping or a schema. */
     public ChannelConfig(
             String key,
             String channelType,
@@ -142,7 +142,7 @@ public record ChannelConfig(
                 null);
     }
 
-    /** Flowable's {@code channelEventKeyDetection}. */
+    /** Flowable's {@code channelEventKeyDetection} section: how the event key is found. */
     public record KeyDetection(
             @Property("The same event for all messages.") @Nullable String fixedValue,
             @Property("Field of the JSON body.") @Nullable String jsonField,
@@ -150,14 +150,14 @@ public record ChannelConfig(
             @Property(value = "XPath expression.", text = XPATH) @Nullable String xmlXPathExpression,
             @Property("Bean that finds the event key.") @Nullable String delegateExpression) {}
 
-    /** Flowable's {@code channelEventTenantIdDetection}. */
+    /** Flowable's {@code channelEventTenantIdDetection} section: how the tenant is found. */
     public record TenantDetection(
             @Property("The same tenant for all messages.") @Nullable String fixedValue,
             @Property(value = "JSON pointer.", text = JSON_POINTER) @Nullable String jsonPointerExpression,
             @Property(value = "XPath expression.", text = XPATH) @Nullable String xPathExpression,
             @Property("Bean that finds the tenant.") @Nullable String delegateExpression) {}
 
-    /** The plain BPMN message that messages are delivered as, and who may receive it. */
+    /** The plain BPMN message that a channel delivers in place of events, and the processes that may receive it. */
     public record BpmnMessageTarget(
             @Property(value = "Name of the BPMN message.", required = true) String messageName,
             @Property(value = "Key of the process definition whose receivers count.", required = true)
@@ -167,13 +167,24 @@ public record ChannelConfig(
                             required = true)
                     String variable) {}
 
-    /** How a channel reaches Pub/Sub, where the app's own connection is not the right one. */
+    /** A channel's own endpoint and credentials, which override those of the application. */
     public record ConnectionSettings(
             @Property(value = "Regional or private endpoint of Pub/Sub.", text = ENDPOINT) @Nullable String endpoint,
             @Property("Bean with the credentials: a CredentialsProvider or Credentials.") @Nullable
                     String credentialsDelegateExpression) {}
 
-    /** How messages are pulled. */
+    /**
+     * The {@code consumer} section of a channel file: how a node pulls the channel's messages.
+     *
+     * @param parallelPullCount streams for each subscription on each node
+     * @param maxOutstandingMessages outstanding messages of a subscription on each node, shared by its streams
+     * @param maxOutstandingBytes total size of the outstanding messages of a subscription on each node
+     * @param maxAckExtension how long the client keeps extending a message's ack deadline
+     * @param pauseAtBacklog number of open and waiting messages above which pulling pauses; 0 for never. Pulling
+     *     resumes below half of the limit, or within the limit when no message is open
+     * @param maxConcurrentDeliveries concurrent deliveries of the channel on each node; 0 for no limit
+     * @param limits limits for reading a body
+     */
     public record ConsumerSettings(
             @Property(value = "Streams of each subscription on each node.", min = "1", max = "32")
                     int parallelPullCount,
@@ -200,7 +211,10 @@ public record ChannelConfig(
                     int maxConcurrentDeliveries,
             @Property("Limits for reading a body.") BodyLimits limits) {
 
-        /** Never pauses, and does not limit concurrent deliveries. */
+        /**
+         * Creates consumer settings that never pause, do not limit concurrent deliveries, and have the default body
+         * limits.
+         */
         public ConsumerSettings(
                 int parallelPullCount,
                 long maxOutstandingMessages,
@@ -218,15 +232,15 @@ public record ChannelConfig(
     }
 
     /**
-     * What holds for messages of an event: {@code policy.events.KEY}, else {@code policy}.
+     * Returns the policy for messages of an event: {@code policy.events.KEY}, or else {@code policy}.
      *
-     * @param eventKey key of the event, or what a row keeps of it; null when it could not be read
+     * @param eventKey key of the event, in full or as its row stores it; null if it could not be read
      */
     public ChannelPolicy policy(@Nullable String eventKey) {
         return eventKey == null ? policy : policy.events().getOrDefault(Keys.indexed(eventKey), policy);
     }
 
-    /** Whether a payload field takes metadata of the message, which differs each time that it is sent. */
+    /** Returns whether a payload field is filled with Pub/Sub metadata, which differs each time a message is sent. */
     public boolean isMetadata(String field) {
         return Stream.of(
                         messageIdOutputName,
@@ -246,7 +260,7 @@ public record ChannelConfig(
                         || channelEventTenantIdDetection.xPathExpression() != null);
     }
 
-    /** Whether messages may come to subscriptions of this event of the registry, as far as the file says. */
+    /** Returns whether the channel can produce the given registry event, as far as its file reveals. */
     public boolean mayBring(String eventKey) {
         return correlation == null
                 && (channelEventKeyDetection == null

@@ -27,17 +27,17 @@ import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@code .channel} files of type {@code pubsub}, and refuses one with everything that is wrong with it. The nearest value
- * counts: {@code policy.events.KEY}, the file, the application's {@code flowable.pubsub.policy.*} and {@code consumer.*}, then
- * {@code channel-defaults.json}.
+ * Reads {@code .channel} files of type {@code pubsub}, and refuses an invalid one with a list of all its problems.
+ * Values take precedence in this order: {@code policy.events.KEY}, the file, the application's
+ * {@code flowable.pubsub.policy.*} and {@code consumer.*}, then {@code channel-defaults.json}.
  *
- * <p>Every value may be a <code>${property}</code> placeholder, except {@code channelType} and {@code type}, by which Flowable
- * finds this plugin, and Flowable's delegate expressions.
+ * <p>Every value may be a <code>${property}</code> placeholder, except Flowable's delegate expressions, and
+ * {@code channelType} and {@code type}, by which Flowable finds this plugin.
  */
 @Internal
 public final class ChannelConfigReader {
 
-    /** Jackson 2 on both Flowable lines; on the line of Flowable 8 it lives beside Flowable's Jackson 3. */
+    /** A Jackson 2 mapper on both Flowable 7 and 8; Flowable 8 has its own Jackson 3 beside it. */
     static final ObjectMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addDeserializer(Duration.class, new StdDelegatingDeserializer<>(new Durations()))
@@ -49,11 +49,13 @@ public final class ChannelConfigReader {
     private final ObjectNode defaults;
 
     /**
+     * Creates a reader with the application's defaults.
+     *
      * @param placeholders replaces the placeholders in a text, and throws an exception that names a placeholder without
-     *     value: {@link SystemPlaceholders}, or Spring's {@code environment::resolveRequiredPlaceholders}. Called only with
-     *     texts that contain <code>${</code>.
-     * @param applicationDefaults what holds where a file says nothing, such as {@code policy.buffer.timeToLive}; names may be
-     *     written as in Spring's properties and environment variables, too
+     *     value: {@link SystemPlaceholders}, or Spring's {@code environment::resolveRequiredPlaceholders}. Called only
+     *     with texts that contain <code>${</code>.
+     * @param applicationDefaults values for options that a file leaves out, such as {@code policy.buffer.timeToLive};
+     *     names may be written as in Spring's properties and environment variables, too
      * @throws IllegalArgumentException naming each application default that is wrong, its value and what is allowed
      */
     public ChannelConfigReader(UnaryOperator<String> placeholders, Map<String, ?> applicationDefaults) {
@@ -63,12 +65,12 @@ public final class ChannelConfigReader {
         check.refuse("Defaults of Pub/Sub channels are refused", IllegalArgumentException::new);
     }
 
-    /** What holds for channels whose files say nothing. */
+    /** Returns the policy of a channel whose file sets no policy options. */
     public ChannelPolicy defaultPolicy() {
         return MAPPER.convertValue(defaults.get("policy"), ChannelPolicy.class);
     }
 
-    /** {@code channel-defaults.json}. */
+    /** Loads the built-in defaults from {@code channel-defaults.json}. */
     static ObjectNode builtIn() {
         try (InputStream json = ChannelConfigReader.class.getResourceAsStream("channel-defaults.json")) {
             return (ObjectNode) MAPPER.readTree(Objects.requireNonNull(json));
@@ -78,12 +80,12 @@ public final class ChannelConfigReader {
     }
 
     /**
-     * Reads a channel.
+     * Reads and validates the file of an inbound channel.
      *
-     * @param model as Flowable read it. Flowable's own properties are set on it, as its pipeline takes them from there; nothing is set
-     *     when it fails.
-     * @throws FlowableIllegalArgumentException naming the channel's key and, for everything wrong with the file, the property's
-     *     path, its value, what is allowed, and for unknown names the nearest known one
+     * @param model the model as Flowable parsed it. Flowable's own properties are set on it, because its pipeline takes
+     *     them from there; nothing is set if the file is refused
+     * @throws FlowableIllegalArgumentException naming the channel and, for each problem, the property's path, its
+     *     value, what is allowed, and the nearest known name for an unknown one
      */
     public ChannelConfig read(PubSubInboundChannelModel model) {
         PropertyCheck check = new PropertyCheck(placeholders, path -> path);
@@ -92,7 +94,9 @@ public final class ChannelConfigReader {
         if (all.at("/policy/events") instanceof ObjectNode events) {
             ObjectNode channel = ((ObjectNode) all.get("policy")).deepCopy();
             channel.remove("events");
-            channel.remove("expectWithin"); // an event's own value also covers its optional waits
+            channel.remove(
+                    "expectWithin"); // not inherited, because an event's own expectWithin also covers its optional
+            // waits
             events.properties().forEach(event -> event.setValue(merge(channel, event.getValue())));
         }
         ChannelConfig config = MAPPER.convertValue(all, ChannelConfig.class);
@@ -103,20 +107,21 @@ public final class ChannelConfigReader {
         if (FormatCheck.ADDED_FORMATS.contains(config.deserializerType())) {
             all.put("deserializerType", "json");
         }
-        all.remove("extension"); // Flowable's property has the type of its own Jackson
+        all.remove("extension"); // its type in the model belongs to Flowable's own Jackson version
         if (all.path("channelEventKeyDetection").isEmpty()) {
-            // Flowable builds no pipeline without one. This finds no key.
+            // Flowable builds no pipeline without a key detection, so add one that finds no key.
             all.putObject("channelEventKeyDetection").put("fixedValue", " ");
         }
         update(model, all);
         return config;
     }
 
-    /** The same for a channel that publishes. */
+    /** Reads and validates the file of an outbound channel, and sets Flowable's own properties on the model. */
     public OutboundChannelConfig read(PubSubOutboundChannelModel model) {
         PropertyCheck check = new PropertyCheck(placeholders, path -> path);
         Map<String, @Nullable Object> written = new LinkedHashMap<>(model.file());
-        if (written.get("orderingKey") instanceof String text) { // as Kafka's recordKey
+        if (written.get("orderingKey")
+                instanceof String text) { // shorthand for fixedValue, as in the Kafka channel's recordKey
             written.put("orderingKey", text.isEmpty() ? null : Map.of("fixedValue", text));
         }
         ObjectNode file = check.file(written, OutboundChannelConfig.class);
@@ -170,7 +175,7 @@ public final class ChannelConfigReader {
         return update(below.deepCopy(), above);
     }
 
-    /** Overwrites what is set in the JSON, at any depth. */
+    /** Overwrites the target's properties with those that the JSON sets, at any depth. */
     private static <T> T update(T target, JsonNode json) {
         try {
             return MAPPER.updateValue(target, json);
@@ -179,7 +184,7 @@ public final class ChannelConfigReader {
         }
     }
 
-    /** Rules over more than one property, as far as Flowable has not its own. */
+    /** Checks the rules that span several properties, except those that Flowable checks itself. */
     private static void checkTogether(PropertyCheck check, ChannelConfig config, ObjectNode file) {
         check.require(
                 !config.subscriptions().isEmpty(),
@@ -213,7 +218,7 @@ public final class ChannelConfigReader {
         }
     }
 
-    /** Who sets these counts on a buffer that is not there. */
+    /** Refuses buffer, retry and parking options, which have no effect with {@code policy.ack: afterCorrelation}. */
     private static void checkWithoutBuffer(PropertyCheck check, String path, JsonNode policy) {
         for (String section : List.of("buffer", "retry", "parking")) {
             policy.path(section)

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** {@code policy}: what happens to a message. */
+/** The {@code policy} section of a channel file: how messages are acked, ordered, buffered, retried and parked. */
 @Internal
 public record ChannelPolicy(
         @Property("When a message is acked: when its row is committed, or its delivery.") Ack ack,
@@ -29,7 +29,7 @@ public record ChannelPolicy(
         @Property("Wait for a message after which an instance is overdue; unset or zero: never.") @Nullable
                 Duration expectWithin) {
 
-    /** Without {@code expectWithin}. */
+    /** Creates a policy without {@code expectWithin}. */
     public ChannelPolicy(
             Ack ack,
             Cardinality cardinality,
@@ -43,7 +43,7 @@ public record ChannelPolicy(
         this(ack, cardinality, order, deduplication, buffer, retry, parking, retention, events, null);
     }
 
-    /** Takes a copy, by event key as rows keep it; null is none. */
+    /** Copies the per-event policies, keyed by the event key as rows store it; null becomes an empty map. */
     public ChannelPolicy {
         events = events == null
                 ? Map.of()
@@ -54,12 +54,12 @@ public record ChannelPolicy(
 
     /** When a message is acked. */
     public enum Ack {
-        /** When its row is committed; it is correlated later. */
+        /** Acks a message when its row is committed; it is delivered later. */
         @JsonProperty("afterStore")
         AFTER_STORE,
         /**
-         * When its correlation is committed, its row with it. A rejection or failure leaves no row, is nacked, and Pub/Sub's
-         * retry policy and dead-letter topic take over.
+         * Acks a message when its delivery and its row are committed together. A rejected or failed message leaves no
+         * row and is nacked, so Pub/Sub's retry policy and dead-letter topic take over.
          */
         @JsonProperty("afterCorrelation")
         AFTER_CORRELATION
@@ -70,15 +70,15 @@ public record ChannelPolicy(
         /** One waiting execution or start for each process definition key and tenant. */
         @JsonProperty("onePerDefinition")
         ONE_PER_DEFINITION,
-        /** One at all. */
+        /** One receiver in total. */
         @JsonProperty("one")
         ONE,
-        /** Any number, as Flowable's own channels deliver, but all of them or none. */
+        /** Any number of receivers, as with Flowable's own channels; either all get the message or none does. */
         @JsonProperty("all")
         ALL
     }
 
-    /** How a message that came before is recognised. */
+    /** The {@code policy.deduplication} section: how a duplicate message is recognised. */
     public record DeduplicationPolicy(
             @Property(
                             value = "Value that identifies a repeated message, besides its message id.",
@@ -88,7 +88,7 @@ public record ChannelPolicy(
                     Duration window,
             @Property("What becomes of a message with a known key and another body.") OnConflict onConflict) {
 
-        /** Conflicts are parked. */
+        /** Creates a deduplication policy that parks conflicts. */
         public DeduplicationPolicy(String key, Duration window) {
             this(key, window, OnConflict.PARK);
         }
@@ -96,10 +96,10 @@ public record ChannelPolicy(
 
     /** What becomes of a message with a known deduplication key and another body. */
     public enum OnConflict {
-        /** It is stored and parked. */
+        /** The conflicting message is stored and parked. */
         @JsonProperty("park")
         PARK,
-        /** It is acked and logged, but not stored. */
+        /** The conflicting message is acked and logged, but not stored. */
         @JsonProperty("ignore")
         IGNORE
     }
@@ -111,7 +111,7 @@ public record ChannelPolicy(
                     String timeToLiveAttribute,
             @Property("Waiting time after which a message raises one alert; zero: no alert.") Duration alarmAfter) {
 
-        /** What holds for a message with these attributes. */
+        /** Returns the time to live of a message: from its own attribute if that is valid, or else the policy's. */
         public TimeToLive of(Map<String, String> attributes) {
             String own = timeToLiveAttribute == null ? null : attributes.get(timeToLiveAttribute);
             try {
@@ -130,11 +130,11 @@ public record ChannelPolicy(
      * How long one message may wait.
      *
      * @param duration from its receipt, or from the last delivery for the same event and key if that is later
-     * @param note why it is not what the message itself says; null when there is nothing to say
+     * @param note why the message's own attribute was ignored; null if it was not
      */
     public record TimeToLive(Duration duration, @Nullable String note) {}
 
-    /** When a failed delivery is tried again. {@code Decision.backOff} applies it, and adds jitter. */
+    /** The {@code policy.retry} section: the exponential backoff of failed deliveries, before jitter is applied. */
     public record RetryPolicy(
             @Property(value = "Backoff before the second attempt, randomly shortened by up to half.", min = "PT0.001S")
                     Duration initialDelay,
@@ -143,7 +143,7 @@ public record ChannelPolicy(
             @Property(value = "Maximum backoff, the first one included.", min = "PT0.001S") Duration maxDelay,
             @Property("How long a failing process is retried before its message is parked.") Duration giveUpAfter) {}
 
-    /** What becomes of messages that nobody took within their time to live. */
+    /** The {@code policy.parking} section: when messages are parked, and what follows from it. */
     public record ParkingPolicy(
             @Property("What becomes of a message whose time to live ends without a receiver.") OnNoMatch onNoMatch,
             @Property("Whether parked messages are dead-letter jobs of the engine, too.") boolean deadLetterJob,
@@ -153,12 +153,15 @@ public record ChannelPolicy(
             @Property("Whether later messages of a key pass a parked one; not per event.")
                     LaterMessages laterMessages) {
 
-        /** Unless it is set, {@code onUnknownEvent} follows {@code onNoMatch}. */
+        /** Defaults {@code onUnknownEvent} to the value of {@code onNoMatch}. */
         public ParkingPolicy {
             onUnknownEvent = Objects.requireNonNullElse(onUnknownEvent, onNoMatch);
         }
 
-        /** Unknown events follow {@code onNoMatch}, and later messages continue. */
+        /**
+         * Creates a parking policy in which unknown events follow {@code onNoMatch}, and later messages pass a parked
+         * one.
+         */
         public ParkingPolicy(OnNoMatch onNoMatch, boolean deadLetterJob, boolean onArrival) {
             this(onNoMatch, deadLetterJob, onArrival, onNoMatch, LaterMessages.CONTINUE);
         }
@@ -166,20 +169,20 @@ public record ChannelPolicy(
 
     /** Whether later messages of a key pass a parked one. */
     public enum LaterMessages {
-        /** They are delivered. */
+        /** Later messages of the key are delivered although an older one is parked. */
         @JsonProperty("continue")
         CONTINUE,
-        /** They wait until it is delivered, discarded or deleted. */
+        /** Later messages of the key wait until the parked one is delivered, discarded or deleted. */
         @JsonProperty("wait")
         WAIT
     }
 
     /** What becomes of a message without a receiver. */
     public enum OnNoMatch {
-        /** It raises an alarm, and can be repaired. */
+        /** The message is parked, which raises an alert and lets an operator repair it. */
         @JsonProperty("park")
         PARK,
-        /** Its row stays with its reason for the deduplication window. */
+        /** The message is discarded. Its row stays, with the reason, for the deduplication window. */
         @JsonProperty("discard")
         DISCARD
     }

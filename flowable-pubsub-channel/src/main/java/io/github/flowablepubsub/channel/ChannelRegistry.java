@@ -23,25 +23,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The channels that this node knows. It follows what is deployed, not what Flowable registers and unregisters: after each
- * deployment, undeployment and once in a while it reads the latest definitions and tells its listeners the difference. Thread
- * safe.
+ * The inbound channels that this node knows. It follows what is deployed, not what Flowable registers and unregisters:
+ * after each deployment or undeployment, and periodically, it reads the latest definitions and notifies its listeners
+ * of the differences. Thread safe.
  *
- * <p>Flowable keeps a definition whose file was renamed or deleted. So two channels may have one subscription: the one deployed
- * last consumes it. What the other one has stored is delivered as ever.
+ * <p>Flowable keeps a definition whose file was renamed or deleted, so two channels may name the same subscription. The
+ * one deployed last consumes it. Messages that the other has stored are still delivered.
  */
 @Internal
 public final class ChannelRegistry {
 
-    /** Is told which channels consume subscriptions; called by one thread at a time. */
+    /** Is notified when channels start or stop consuming subscriptions; called by one thread at a time. */
     public interface Listener {
-        /** A channel consumes from now on, or has changed. Its pipeline is in place. */
+        /** Reports a channel that starts to consume, or has changed. Its pipeline is ready. */
         void channelAvailable(RegisteredChannel channel);
 
-        /** A channel consumes no more: undeployed, or others took its subscriptions. */
+        /**
+         * Reports a channel that stops consuming, because it was undeployed or other channels took its subscriptions.
+         */
         void channelGone(ChannelId channel);
 
-        /** All changes were reported, and {@link #unusable} is up to date. */
+        /** Reports the end of a round of changes; {@link ChannelRegistry#unusable} is up to date. */
         default void channelsReconciled() {}
     }
 
@@ -55,14 +57,16 @@ public final class ChannelRegistry {
     /** The subscriptions that the deployed files name, also those of channels that can't be used. */
     private volatile Map<ChannelId, Set<String>> named = Map.of();
 
-    /** Each subscription with the channel that consumes it. */
+    /** The channel that consumes each subscription, by the subscription's full name. */
     private volatile Map<String, ChannelId> owners = Map.of();
 
-    /** The definitions whose models were read last time, each with its deployment. */
+    /** The deployment id of each definition that the last reconciliation read, by definition id. */
     private Map<String, String> loaded = Map.of();
 
     /**
-     * @param fullName full name of a subscription, so that a short and a full name of the same one are seen as equal
+     * Creates an empty registry.
+     *
+     * @param fullName expands a subscription's name, so that its short and full names compare as equal
      */
     public ChannelRegistry(UnaryOperator<String> fullName) {
         this.fullName = fullName;
@@ -76,12 +80,12 @@ public final class ChannelRegistry {
         return Optional.ofNullable(channels.get(id));
     }
 
-    /** All channels that this node knows, also those that consume nothing. */
+    /** Returns all channels that this node knows, including those that consume nothing. */
     public Collection<RegisteredChannel> all() {
         return channels.values();
     }
 
-    /** Those that consume a subscription. */
+    /** Returns the channels that consume at least one subscription. */
     public Collection<RegisteredChannel> consuming() {
         return all().stream()
                 .filter(channel -> !channel.subscriptions().isEmpty())
@@ -89,8 +93,8 @@ public final class ChannelRegistry {
     }
 
     /**
-     * Channels that had a subscription of this one, and consume nothing now. One that goes on with other subscriptions is none: what it
-     * stores from them may have the same ids.
+     * Returns the channels whose subscription the given channel took over, and that now consume nothing. A channel that
+     * still consumes other subscriptions is left out, because their messages may have the same ids.
      */
     public List<ChannelId> predecessors(ChannelId id) {
         return named.entrySet().stream()
@@ -100,24 +104,24 @@ public final class ChannelRegistry {
                 .toList();
     }
 
-    /** Channels that consume nothing, each with one that has their subscription. */
+    /** Maps each channel that consumes nothing to a channel that has taken over its subscription. */
     public Map<ChannelId, ChannelId> resting() {
         Map<ChannelId, ChannelId> resting = new HashMap<>();
         owners.values().forEach(owner -> predecessors(owner).forEach(other -> resting.put(other, owner)));
         return resting;
     }
 
-    /** Channels that are deployed but can't be used by this node, each with the reason. */
+    /** Returns the deployed channels that this node can't use, each with the reason. */
     public Map<ChannelId, String> unusable() {
         return unusable;
     }
 
-    /** Whether the channel is deployed, be it usable or not. */
+    /** Returns whether the channel is deployed, even if it is unusable. */
     public boolean isDeployed(ChannelId id) {
         return channels.containsKey(id) || unusable.containsKey(id);
     }
 
-    /** Process variables by which channels deliver plain BPMN messages. */
+    /** Returns the names of the process variables by which channels correlate plain BPMN messages. */
     public Set<String> correlationVariables() {
         return all().stream()
                 .map(channel -> channel.config().correlation())
@@ -127,11 +131,11 @@ public final class ChannelRegistry {
     }
 
     /**
-     * Reads the latest deployed definitions and brings this node in line with them. A channel that can't be used keeps what it
-     * had, and hinders no other one.
+     * Reads the latest deployed definitions and updates this node's channels. A channel whose new definition is
+     * unusable keeps its previous one, and affects no other channel.
      *
-     * @return whether a channel is not deployed any more
-     * @throws RuntimeException when the database does not answer; nothing has changed then
+     * @return whether a channel was undeployed
+     * @throws RuntimeException if the database is unavailable; nothing has changed then
      */
     public synchronized boolean reconcile(EventRegistryEngineConfiguration registry) {
         EventRepositoryService repository = registry.getEventRepositoryService();
@@ -159,7 +163,7 @@ public final class ChannelRegistry {
                     throw e;
                 }
                 if (isDeleted(repository, definition.getId())) {
-                    continue; // since the query above
+                    continue; // undeployed since the definitions were queried
                 }
                 failed.put(id, String.valueOf(e.getMessage()));
                 find(id).ifPresent(known -> deployed.put(id, known.consuming(names(known.config()))));
@@ -172,7 +176,10 @@ public final class ChannelRegistry {
         return undeployed;
     }
 
-    /** Reading a model while its deployment is being deleted puts it back into Flowable's caches, with its events. */
+    /**
+     * Evicts deleted deployments from Flowable's caches. Reading a model while its deployment is being deleted puts it
+     * back there, with its events.
+     */
     private void evictDeleted(EventRegistryEngineConfiguration registry, List<ChannelDefinition> current) {
         Map<String, String> deployments = current.stream()
                 .collect(Collectors.toMap(ChannelDefinition::getId, ChannelDefinition::getDeploymentId));
@@ -198,7 +205,10 @@ public final class ChannelRegistry {
         }
     }
 
-    /** In a command of our own, because Flowable logs the failure of its own as an error. */
+    /**
+     * Loads a channel's model. It runs in a command of its own, because Flowable would log a failure of its command as
+     * an error.
+     */
     private static PubSubInboundChannelModel model(
             EventRegistryEngineConfiguration registry, ChannelDefinition definition) {
         return registry.getCommandExecutor().execute(context -> {
@@ -221,7 +231,7 @@ public final class ChannelRegistry {
                 == 0;
     }
 
-    /** Of type {@code pubsub}, the one deployed last at the end. */
+    /** Returns the latest inbound definitions of type {@code pubsub}, in the order of their deployment. */
     private static List<ChannelDefinition> deployed(EventRepositoryService repository) {
         return repository
                 .createChannelDefinitionQuery()
@@ -270,7 +280,7 @@ public final class ChannelRegistry {
         tellListeners(before, consuming());
     }
 
-    /** Once, until another channel takes it. */
+    /** Warns that another channel has taken a channel's subscription, once for each new owner. */
     private void tellTaken(ChannelId id, String subscription, Map<String, ChannelId> last) {
         ChannelId owner = last.get(subscription);
         if (!id.equals(owner) && !Objects.equals(owner, owners.get(subscription))) {
@@ -286,7 +296,10 @@ public final class ChannelRegistry {
         }
     }
 
-    /** Of a channel that was deployed anew, the model is another one. */
+    /**
+     * Notifies the listeners of removed, new and changed channels. A redeployed channel counts as changed, because it
+     * has a new model.
+     */
     private void tellListeners(Collection<RegisteredChannel> before, Collection<RegisteredChannel> now) {
         for (Listener listener : listeners) {
             before.stream()

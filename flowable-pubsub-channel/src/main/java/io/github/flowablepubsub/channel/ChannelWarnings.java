@@ -28,7 +28,8 @@ final class ChannelWarnings {
     }
 
     /**
-     * Events are deployed apart from channels, so this can't be checked at deployment.
+     * Warns about options that name fields which the event lacks. Events are deployed apart from channels, so this
+     * can't be checked at deployment.
      *
      * @param result the event after the application's beans, which may add fields
      */
@@ -73,7 +74,10 @@ final class ChannelWarnings {
         return option.startsWith(prefix) && !names.contains(option.substring(prefix.length()));
     }
 
-    /** Where a channel has several events, each may use only some of the shared fields. */
+    /**
+     * Returns the mapped fields that the event must declare. In a channel with several events the shared fields are
+     * left out, because each event may use only some.
+     */
     private static Set<String> mappedFor(ChannelConfig config, String eventKey) {
         MappingSettings mapping = config.mapping();
         ChannelConfig.KeyDetection detection = config.channelEventKeyDetection();

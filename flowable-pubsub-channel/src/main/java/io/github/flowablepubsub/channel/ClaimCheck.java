@@ -4,18 +4,31 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * Fetches the body of a message that only refers to it, as it is too large for Pub/Sub. A channel names such a bean in {@code
- * claimCheckDelegateExpression}.
+ * Fetches the body of a message that is too large for Pub/Sub and only carries a reference to it. A channel names the
+ * bean in {@code claimCheckDelegateExpression}.
+ *
+ * <p>Implementations must be thread safe. The body is not available when the message is stored, so correlation values
+ * must be Pub/Sub attributes.
+ *
+ * <pre>{@code
+ * @Bean
+ * ClaimCheck largeOrders(Storage storage) {
+ *     return (body, attributes) -> storage.readAllBytes("large-orders", attributes.get("object"));
+ * }
+ * }</pre>
  */
 @FunctionalInterface
 public interface ClaimCheck {
 
     /**
-     * Fetches the body, once a receiver waits for the message. The transaction of the delivery waits meanwhile.
+     * Fetches the body that a message refers to. Called once for each delivery attempt that has found a receiver,
+     * inside the transaction of the delivery, which stays open meanwhile.
      *
-     * @param body that the message has in its place; may be empty
-     * @param attributes Pub/Sub attributes; they come from strangers, so don't take one for a path
-     * @throws IOException when the body can't be had now: as when its process fails, the message is tried again, and parked at last
+     * @param body the body of the Pub/Sub message itself; may be empty
+     * @param attributes the Pub/Sub attributes; untrusted input, so validate a value before using it as a path
+     * @return the body from which the event's fields are read; never null
+     * @throws IOException if the body is unavailable. As after a failure of the process, the delivery is retried, and
+     *     the message is parked after {@code policy.retry.giveUpAfter}
      */
     byte[] fetch(byte[] body, Map<String, String> attributes) throws IOException;
 }

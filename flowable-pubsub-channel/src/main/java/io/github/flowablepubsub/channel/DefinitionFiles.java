@@ -15,14 +15,17 @@ import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
 import org.flowable.eventregistry.impl.repository.EventDeploymentBuilderImpl;
 import org.flowable.eventregistry.impl.util.CommandContextUtil;
 
-/** Prepares the files of a new deployment for Flowable, which refuses a byte-order mark and names neither file nor line. */
+/**
+ * Strips byte-order marks from the files of a new deployment and checks their JSON syntax. Flowable refuses such a
+ * mark, and its errors name neither file nor line.
+ */
 @Internal
 public final class DefinitionFiles {
     private DefinitionFiles() {}
 
     /**
-     * Duplicate filtering compares the files with the stored ones before any deployer runs, so marks must be gone by then. An
-     * application's own service stays.
+     * Installs a repository service that strips byte-order marks, unless the application has its own. Duplicate
+     * filtering compares the files with the stored ones before any deployer runs, so the marks must be gone by then.
      */
     public static void stripMarksEarly(EventRegistryEngineConfiguration registry) {
         if (registry.getEventRepositoryService().getClass() != EventRepositoryServiceImpl.class) {
@@ -73,7 +76,7 @@ public final class DefinitionFiles {
         }
     }
 
-    /** Its mapper may be more lenient. */
+    /** Returns whether Flowable can parse the channel file; its mapper may be more lenient than the plugin's. */
     private static boolean flowableAccepts(String text) {
         try {
             return CommandContextUtil.getEventRegistryConfiguration()

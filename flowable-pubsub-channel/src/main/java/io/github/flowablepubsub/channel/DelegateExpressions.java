@@ -11,9 +11,9 @@ import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 public record DelegateExpressions(EventRegistryEngineConfiguration registry) {
 
     /**
-     * Finds a bean.
+     * Resolves an expression to a bean of the given type.
      *
-     * @throws FlowableIllegalArgumentException naming channel and expression, when the bean is of another type
+     * @throws FlowableIllegalArgumentException naming channel and expression, if the bean is of another type
      */
     public <T> T find(String channelKey, String expression, Class<T> type) {
         Object bean = registry.getExpressionManager()

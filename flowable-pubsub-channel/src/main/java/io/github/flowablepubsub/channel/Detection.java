@@ -26,11 +26,11 @@ record Detection(
         String attribute = config.eventKeyAttribute();
         Object named = attribute == null ? null : message.getHeaders().get(attribute);
         String key = named == null ? detectKey() : named.toString();
-        if (key == null || key.isBlank() || key.equals("null")) { // what Flowable 7.2 makes of JSON null
+        if (key == null || key.isBlank() || key.equals("null")) { // Flowable 7.2 reads a JSON null as the text "null"
             throw new UnreadableException(
                     "No event key was found in the message; fix the publisher, or " + keySources());
         }
-        // PostgreSQL refuses to look for a NUL character, and with it the whole transaction.
+        // PostgreSQL refuses a query with a NUL character, and aborts the whole transaction.
         if (!Keys.column(key).equals(key)) {
             throw new UnreadableException("The event key of the message has " + key.length()
                     + " characters, or ones that no event definition's key can have; check " + keySources());

@@ -9,13 +9,16 @@ import java.util.Locale;
 /** Reads durations: in ISO 8601, such as {@code PT5M} and {@code P7D}, or short, such as {@code 5m} and {@code 7d}. */
 final class Durations extends StdConverter<String, Duration> {
 
-    /** Ten years: far above any use, and still a date that every database can hold. */
+    /**
+     * The longest allowed duration, ten years: far above any use, and still gives a date that every database can hold.
+     */
     static final String LONGEST = "P3650D";
 
     /**
-     * Reads a duration.
+     * Parses a duration in ISO 8601 or short form.
      *
-     * @throws IllegalArgumentException when it is none, negative, too long, or finer than the milliseconds that databases keep
+     * @throws IllegalArgumentException if it is malformed, negative, too long, or finer than the milliseconds that
+     *     databases keep
      */
     @Override
     public Duration convert(String text) {

@@ -17,23 +17,23 @@ import org.flowable.eventregistry.model.EventModel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event definitions that are deployed, with answers that hold for a second: asking the database for each message is most of
- * what storing it would cost.
+ * Caches the deployed event definitions for one second, because a query for each message would be most of the cost of
+ * storing it. Thread safe.
  *
- * <p>An answer can be older than a deployment on another node. So whoever stores begins a batch with {@link #refresh()},
- * and whoever finds no receiver asks {@link #changes()}, refreshes and reads again. Found nothing is never remembered.
- * Thread safe.
+ * <p>An entry can be older than a deployment on another node. So the store calls {@link #refresh()} before each batch,
+ * and a delivery that finds no receiver refreshes, checks {@link #changes()} and reads the message again. A missing
+ * definition is never cached.
  */
 @Internal
 public final class EventDefinitions {
 
     private static final long HOLDS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Events times tenants; beyond it everything is asked anew. */
+    /** The most cache entries, one for each event and tenant. At this size the cache is cleared. */
     private static final int MAX_ANSWERS = 10_000;
 
     /**
-     * An event definition.
+     * A deployed event definition with its model.
      *
      * @param id changes with each deployment
      * @param parentDeploymentId deployment of the app that it came with, null when it came alone
@@ -53,23 +53,27 @@ public final class EventDefinitions {
         this.registry = registry;
     }
 
-    /** Definition of an event, null when it is not deployed. */
+    /** Returns the definition of an event; null if it is not deployed. */
     public @Nullable EventModel modelOf(EventInstance event) {
         Known known = find(event.getEventKey(), event.getTenantId());
         return known == null ? null : known.model();
     }
 
-    /** From now on everything is asked anew, once. */
+    /** Invalidates the cache, so that each definition is queried again on its next use. */
     public void refresh() {
         refreshes.incrementAndGet();
     }
 
-    /** Goes up whenever an answer was not what it had been before. */
+    /** Returns a counter that increases whenever a cached definition turns out to have changed. */
     public long changes() {
         return changes.get();
     }
 
-    /** The latest definition for this tenant, null or empty when the event has none; null when there is no definition. */
+    /**
+     * Returns the latest definition of an event; null if there is none.
+     *
+     * @param tenantId null or empty if the event has no tenant
+     */
     @Nullable
     Known find(String eventKey, @Nullable String tenantId) {
         Event event = new Event(eventKey, tenantId == null ? "" : tenantId);
@@ -110,8 +114,8 @@ public final class EventDefinitions {
     }
 
     /**
-     * The tenant's own; where {@code fallbackToDefaultTenant} is set, the default tenant's. An event without a tenant takes the
-     * one of the only tenant that has it.
+     * Queries the latest definition of the event's tenant, or of the default tenant if {@code fallbackToDefaultTenant}
+     * is set. An event without a tenant may use a tenant's definition if only one tenant has it.
      */
     private @Nullable EventDefinition latest(Event event) {
         boolean ofTenant = !event.tenantId().isEmpty();

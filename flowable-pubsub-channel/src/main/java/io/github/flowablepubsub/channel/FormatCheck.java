@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** Checks that mapping, schema and detection fit a channel's {@code deserializerType}. */
 record FormatCheck(PropertyCheck check, ChannelConfig config) {
 
-    /** Formats that Flowable does not know. It builds its JSON pipeline for them. */
+    /** The body formats that Flowable does not know. It is made to build its JSON pipeline for them. */
     static final Set<String> ADDED_FORMATS = Set.of("raw", "avro", "protobuf");
 
-    /** Reports problems to the check. Returns the decoder of the channel's schema, if it has one. */
+    /** Records the channel's format problems, and returns the decoder of its schema; null if it has none. */
     @Nullable
     Decoder run() {
         String format = config.deserializerType();

@@ -47,7 +47,7 @@ final class LazyEvent implements InboundEvent {
         };
     }
 
-    /** Never the payload: Flowable logs events. */
+    /** Describes the message without its body, because Flowable logs events. */
     @Override
     public String toString() {
         return "Pub/Sub message with attributes " + message.attributes().keySet();

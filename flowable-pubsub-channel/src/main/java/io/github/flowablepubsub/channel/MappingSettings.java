@@ -14,7 +14,7 @@ public record MappingSettings(
         @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,
         @Property("By event key: root and fields that override the channel's.") Map<String, MappingSettings> events) {
 
-    /** Takes copies; null is none. */
+    /** Copies the maps; null becomes an empty map. */
     public MappingSettings {
         fields = fields == null ? Map.of() : Map.copyOf(fields);
         events = events == null ? Map.of() : Map.copyOf(events);

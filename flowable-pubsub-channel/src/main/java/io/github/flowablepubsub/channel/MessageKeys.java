@@ -13,22 +13,22 @@ import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a message, frozen when it is stored, in the form of their columns.
+ * The keys of a message, fixed when it is stored, in the form of their columns.
  *
- * @param orderKey what is serialised
+ * @param orderKey messages with the same order key are delivered one at a time
  */
 @Internal
 public record MessageKeys(
         @Nullable String eventKey, String tenantId, @Nullable String correlationKey, String orderKey) {
 
-    /** Attribute with an event's id, which stays the same when the job that publishes it is tried again. */
+    /** The attribute that carries an event's id, which stays the same when the job that publishes it is retried. */
     public static final String EVENT_ID = "flowable-event-id";
 
     /**
-     * Keys of a message that was read.
+     * Computes the keys of a message that was read.
      *
-     * @param order {@code policy.order}; a message without such a value shares its lane with no other one
-     * @param orderingKey Pub/Sub's ordering key, empty when there is none
+     * @param order {@code policy.order}; a message without a value for it gets a lane of its own
+     * @param orderingKey Pub/Sub's ordering key; empty if there is none
      */
     public static MessageKeys of(Reading reading, String messageId, String order, String orderingKey) {
         EventInstance event = first(reading);
@@ -64,26 +64,26 @@ public record MessageKeys(
         return key == null ? "" : ofTenant(event) + key;
     }
 
-    /** Begins a key: the same one of two tenants is two keys. */
+    /** Returns the tenant as a key prefix, so that equal keys of two tenants stay distinct. */
     private static String ofTenant(EventInstance event) {
         String tenant = event.getTenantId();
         return tenant == null || tenant.isEmpty() ? "" : tenant + "/";
     }
 
-    /** Of {@code parameter:NAME} and the like. */
+    /** Returns the NAME in an option value such as {@code parameter:NAME}. */
     private static String nameIn(String word) {
         return word.substring(word.indexOf(':') + 1);
     }
 
     /**
-     * The deduplication key of a message, in the form of its column.
+     * Computes the deduplication key of a message, in the form of its column.
      *
      * @param by {@code policy.deduplication.key}
      * @return null when the message has none: the value is absent, null or blank, or can't be read
      */
     public static @Nullable String dedupKey(Reading reading, String by, Map<String, String> attributes) {
         EventInstance event = first(reading);
-        boolean attribute = by.startsWith("attribute:"); // whatever the event
+        boolean attribute = by.startsWith("attribute:"); // applies across all events of the channel
         String value = attribute ? attributes.get(nameIn(by)) : event == null ? null : dedupKey(event, by);
         if (value == null || value.isBlank()) {
             return null;
@@ -98,27 +98,27 @@ public record MessageKeys(
     private static @Nullable String dedupKey(EventInstance event, String by) {
         return switch (by) {
             case "none" -> null;
-            // With their names: one of two parameters that is there must not pass for the other.
+            // Include the names, so that a=1 without b differs from b=1 without a.
             case "correlationKey" ->
                 Joiner.on(",").withKeyValueSeparator("=").join(new TreeMap<>(correlationValues(event)));
             default ->
                 event.getPayloadInstances().stream()
                         .filter(field -> field.getDefinitionName().equals(nameIn(by)) && field.getValue() != null)
                         .map(field -> field.getValue().toString())
-                        .filter(value -> !value.equals("null")) // how Flowable 7.2 reads JSON null
+                        .filter(value -> !value.equals("null")) // Flowable 7.2 reads a JSON null as the text "null"
                         .findFirst()
                         .orElse(null);
         };
     }
 
-    /** Correlation parameters that have a value, by name. */
+    /** Returns the values of an event's correlation parameters by name, without null or blank ones. */
     public static Map<String, Object> correlationValues(EventInstance event) {
         Map<String, Object> values = new LinkedHashMap<>();
         present(event).forEach(parameter -> values.put(parameter.getDefinitionName(), parameter.getValue()));
         return values;
     }
 
-    /** Correlation parameters that have a value: neither null nor blank. */
+    /** Returns an event's correlation parameters whose value is neither null nor blank. */
     public static Collection<EventPayloadInstance> present(EventInstance event) {
         return event.getCorrelationParameterInstances().stream()
                 .filter(parameter -> parameter.getValue() != null

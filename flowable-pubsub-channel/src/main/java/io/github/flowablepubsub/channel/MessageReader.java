@@ -35,14 +35,17 @@ import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
-/** Makes events of messages, in the steps of Flowable's inbound pipeline and with the parts that the channel's file names. */
+/**
+ * Turns messages into events, following the steps of Flowable's inbound pipeline and using the beans that the channel
+ * file names.
+ */
 @Internal
 public record MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
 
-    /** The client library has it among the attributes; publishers can't set such a name. */
+    /** The attribute in which the client library passes the delivery attempt. Publishers can't set this name. */
     private static final String DELIVERY_ATTEMPT = "googclient_deliveryattempt";
 
-    /** The attributes of a message whose body a claim check has fetched, as opposed to one that refers to its body. */
+    /** Marks the attributes of a message whose body a claim check has already fetched. */
     private static final class Fetched extends ForwardingMap<String, String> {
         private final Map<String, String> attributes;
 
@@ -56,16 +59,16 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         }
     }
 
-    /** What is read from now on is read with the definitions that are deployed now. */
+    /** Invalidates the cached event definitions, so that later reads use those that are deployed now. */
     public void refresh() {
         definitions.refresh();
     }
 
     /**
-     * Reads a message. A bad message is a normal result, not an exception.
+     * Reads a message into events. An unreadable message is a normal result, not an exception.
      *
-     * @throws RuntimeException when the database failed: nothing is known about the message then. The same holds for
-     *     {@link OutOfMemoryError} and {@link LinkageError}, which are thrown even if a bean has wrapped them.
+     * @throws RuntimeException if the database failed, which says nothing about the message. {@link OutOfMemoryError}
+     *     and {@link LinkageError} are thrown for the same reason, even if a bean has wrapped them
      */
     public Reading read(RegisteredChannel channel, Incoming message) {
         return read(channel, message, eventKey -> {});
@@ -85,7 +88,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         return readSafely(channel, message, null);
     }
 
-    @SuppressWarnings("unchecked") // the pipeline's beans get the tree of the channel's format
+    @SuppressWarnings("unchecked") // the pipeline's beans take Object: the parsed body in the channel's format
     private Reading readSafely(RegisteredChannel channel, Incoming message, @Nullable Consumer<String> retained) {
         try {
             if (channel.config().pipelineDelegateExpression() == null
@@ -100,7 +103,10 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         }
     }
 
-    /** Not by the pipeline's {@code run}: it would ask the database each time, and read wrong values as 0. */
+    /**
+     * Runs the pipeline's steps one by one. Its own {@code run} would query the database for each message, and read
+     * invalid numbers as 0.
+     */
     private Reading readInSteps(
             DefaultInboundEventProcessingPipeline<Object> pipeline,
             RegisteredChannel channel,
@@ -158,14 +164,17 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             channel.model().decoder = decoder;
         }
         Limits limits = channel.config().consumer().limits().forReading();
-        // A claim check exists for bodies above Pub/Sub's size, and its bean decides how much it fetches.
+        // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much
+        // it fetches.
         return decoder.open(
                 message.body(),
                 message.attributes(),
                 message.attributes() instanceof Fetched ? limits.withAnyTokens() : limits);
     }
 
-    /** Attributes first, then the body, then the application's extractors for what is left. */
+    /**
+     * Reads an event's fields from the attributes, then from the body, and the rest with the application's extractors.
+     */
     private PayloadReader readFields(
             Detection source, Incoming message, EventDefinitions.Known definition, @Nullable String tenantId) {
         ChannelConfig config = source.config();
@@ -227,9 +236,9 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
     }
 
     /**
-     * Adds what Pub/Sub says about the message, in the payload fields that the channel names, as Flowable's Kafka channel does with topic,
-     * partition and offset. Behind the pipeline, so that it is there with every pipeline of the app. A field that the definition does not
-     * have is left out; one that the pipeline has is replaced.
+     * Adds Pub/Sub's metadata to the payload fields that the channel names, as Flowable's Kafka channel does with
+     * topic, partition and offset. It runs after the pipeline, so that it also works with a custom one. A field that
+     * the definition lacks is left out; a value from the pipeline is replaced.
      */
     private EventInstance withMetadata(EventInstance event, ChannelConfig channel, Incoming message) {
         Map<@Nullable String, @Nullable Object> values = new HashMap<>();
@@ -249,7 +258,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         values.put(
                 channel.deadLetterSourceTopicPublishTimeOutputName(),
                 message.attributes().get("CloudPubSubDeadLetterSourceTopicPublishTime"));
-        values.remove(null); // what the channel does not name
+        values.remove(null); // metadata for which the channel names no field
         EventModel model = values.isEmpty() ? null : definitions.modelOf(event);
         if (model == null) {
             return event;
@@ -266,7 +275,10 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         return new EventInstanceImpl(event.getEventKey(), payload, event.getTenantId());
     }
 
-    /** In the type of its field; a publish time is text in ISO 8601, or a long of milliseconds since 1970. */
+    /**
+     * Converts metadata to its field's type. A publish time becomes ISO 8601 text, or milliseconds since 1970 for a
+     * long.
+     */
     private static @Nullable Object metadata(@Nullable String type, Object value) {
         return value instanceof Instant time && "long".equals(type)
                 ? time.toEpochMilli()
@@ -274,9 +286,10 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
     }
 
     /**
-     * The message with the body that it refers to; the same message where its channel has no {@link ClaimCheck}.
+     * Returns the message with the body that its channel's {@link ClaimCheck} fetches; unchanged if the channel has
+     * none.
      *
-     * @throws FlowableException when it can't be had now
+     * @throws FlowableException if the body can't be fetched
      */
     public Incoming withBody(RegisteredChannel channel, Incoming message) {
         String expression = channel.config().claimCheckDelegateExpression();

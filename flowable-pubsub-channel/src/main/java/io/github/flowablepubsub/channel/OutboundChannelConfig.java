@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an outbound {@code .channel} file of type {@code pubsub} says, with placeholders resolved and defaults filled in. */
+/**
+ * The content of an outbound {@code .channel} file of type {@code pubsub}, with placeholders resolved and defaults
+ * filled in.
+ */
 @Internal
 public record OutboundChannelConfig(
         @Property(value = "Key of the channel definition.", required = true, text = KEY) String key,
@@ -39,12 +42,12 @@ public record OutboundChannelConfig(
                 Map<String, String> attributes,
         @Property("Sends CloudEvents in binary content mode.") @Nullable CloudEvents cloudEvents) {
 
-    /** Takes a copy; null is none. */
+    /** Copies the attributes; null becomes an empty map. */
     public OutboundChannelConfig {
         attributes = attributes == null ? Map.of() : Map.copyOf(attributes);
     }
 
-    /** Without fixed attributes and CloudEvents. */
+    /** Creates a configuration without fixed attributes or CloudEvents. */
     public OutboundChannelConfig(
             String key,
             String channelType,
@@ -87,7 +90,7 @@ public record OutboundChannelConfig(
             @Property("ce-type; the event key if not set.") @Nullable String type,
             @Property("Payload field whose value is ce-subject.") @Nullable String subjectField) {}
 
-    /** Given as Flowable's Kafka channel gives its {@code recordKey}. */
+    /** The source of a message's ordering key, in the same form as {@code recordKey} in Flowable's Kafka channel. */
     public record OrderingKey(
             @Property("The same key for all messages.") @Nullable String fixedValue,
             @Property("Payload field whose value is the key.") @Nullable String eventField,

@@ -6,38 +6,44 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A property of the {@code .channel} file. To add one, add a component with this annotation to a record in {@link ChannelConfig},
- * {@link ChannelPolicy} or {@link OutboundChannelConfig}, and its default, if it has one, to {@code channel-defaults.json}. Then run
- * the tests: they write the documentation's tables, the JSON schema and Spring's metadata anew.
+ * A property of the {@code .channel} file. To add one, add a component with this annotation to a record in
+ * {@link ChannelConfig}, {@link ChannelPolicy} or {@link OutboundChannelConfig}, and its default, if it has one, to
+ * {@code channel-defaults.json}. Then run the tests: they regenerate the documentation's tables, the JSON schema and
+ * Spring's metadata.
  */
 @Target(ElementType.RECORD_COMPONENT)
 @Retention(RetentionPolicy.RUNTIME)
 @interface Property {
 
-    /** What it means, in at most 15 words. */
+    /** Describes the property for the documentation, in at most 15 words. */
     String value();
 
-    /** Whether its section needs it. */
+    /** Whether the property must be set when its section is present. */
     boolean required() default false;
 
-    /** The texts that are allowed; in one that ends in {@code :NAME} any name may stand. None: see the type. */
+    /**
+     * The allowed values; one that ends in {@code :NAME} accepts any name there. If empty, the property's type decides.
+     */
     String[] words() default {};
 
-    /** What a text may be. One whose name ends in {@code DelegateExpression} is {@link Text#EXPRESSION}. */
+    /**
+     * The kind of text that the property accepts. A property whose name ends in {@code DelegateExpression} is always a
+     * {@link Text#EXPRESSION}.
+     */
     Text text() default Text.ANY;
 
-    /** The least that a number or duration may be; numbers need both limits. */
+    /** The minimum of a number or duration. A number must set both {@code min} and {@code max}. */
     String min() default "PT0S";
 
-    /** The most that a number or duration may be. */
+    /** The maximum of a number or duration. */
     String max() default Durations.LONGEST;
 
-    /** Kinds of text. */
+    /** The kinds of text that a property can accept, each with the pattern that validates it. */
     enum Text {
         FREE("(?s).*", "text"),
         ANY("(?s)\\s*\\S.*", "text that is not blank"),
         KEY("(?s)(?=\\s*\\S).{1,255}", "text that is not blank, of at most 255 characters"),
-        /** Flowable's own; <code>${...}</code> in it is no placeholder. */
+        /** A Flowable expression, in which <code>${...}</code> is not a placeholder. */
         EXPRESSION("(?s)[^$#]*[$#]\\{.+", "a Flowable expression such as ${myBean}"),
         JSON_POINTER("(?s)/.*", "a JSON pointer such as /event/type"),
         XPATH("(?s).{1,1000}", "an XPath expression such as /event/type"),
@@ -53,7 +59,7 @@ import java.lang.annotation.Target;
 
         final String pattern;
 
-        /** In words. */
+        /** Describes the accepted text for error messages and the documentation. */
         final String allowed;
 
         Text(String pattern, String allowed) {

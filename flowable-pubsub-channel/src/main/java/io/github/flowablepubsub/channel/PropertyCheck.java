@@ -33,12 +33,15 @@ import javax.xml.xpath.XPathFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares JSON with the records that it is to become: keeps what is right, with placeholders resolved, and collects what is wrong,
- * to tell all of it at once. What a property may be stands in its {@link Property}.
+ * Validates JSON against the {@link Property} annotations of the records that it will be bound to. It keeps the valid
+ * values, with placeholders resolved, and collects the problems to report them all at once.
  */
 final class PropertyCheck {
 
-    /** What is looked at when the event is known, and not frozen with the message. */
+    /**
+     * The policy options that may differ by event, because they apply at delivery and are not fixed when a message is
+     * stored.
+     */
     static final Set<String> OF_AN_EVENT = Set.of("cardinality", "buffer", "retry", "parking", "expectWithin");
 
     /** Sections that application properties may have defaults for. */
@@ -55,7 +58,9 @@ final class PropertyCheck {
     private final Map<String, String> problems = new LinkedHashMap<>();
 
     /**
-     * @param names what a path of the file is called where it was set
+     * Creates a check without any problems yet.
+     *
+     * @param names maps a property's path to the name under which the user set it, for error messages
      */
     PropertyCheck(UnaryOperator<String> placeholders, UnaryOperator<String> names) {
         this.placeholders = placeholders;
@@ -80,17 +85,20 @@ final class PropertyCheck {
         return type.isRecord() && type.getRecordComponents()[0].isAnnotationPresent(Property.class);
     }
 
-    /** Name of the application property that is the default of one in the file. */
+    /** Returns the name of the application property that sets the default for a path in the channel file. */
     static String applicationProperty(String path) {
         return "flowable.pubsub." + path.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     }
 
-    /** Whether application properties may have a default for it. */
+    /** Returns whether an application property may set the default for a path in the channel file. */
     static boolean isOfApplication(String path) {
         return OF_APPLICATION.contains(path.split("\\.", 2)[0]);
     }
 
-    /** Reads defaults by path, such as {@code policy.buffer.timeToLive}, in whatever way Spring lets names be written. */
+    /**
+     * Validates application defaults by path, such as {@code policy.buffer.timeToLive}, in any spelling that Spring
+     * allows, and returns the valid ones.
+     */
     ObjectNode application(Map<String, ?> defaults) {
         ObjectNode json = MAPPER.createObjectNode();
         defaults.forEach((name, value) -> {
@@ -111,15 +119,17 @@ final class PropertyCheck {
         return section("", json, ChannelConfig.class, OF_APPLICATION);
     }
 
-    /** Reads the file, and gives back what is right in it. */
+    /** Validates a channel file, and returns its valid properties. */
     ObjectNode file(Map<String, @Nullable Object> file, Class<?> type) {
         ObjectNode json = MAPPER.valueToTree(file);
-        json.remove("$schema"); // for editors
+        json.remove("$schema"); // only editors use it
         return section("", json, type, Set.of());
     }
 
     /**
-     * @param only what may be set there; empty for everything
+     * Validates one JSON object against a record type, and returns its valid properties.
+     *
+     * @param only the properties that may be set; empty for all
      */
     private ObjectNode section(String path, JsonNode json, Class<?> type, Set<String> only) {
         Map<String, RecordComponent> known = new TreeMap<>();
@@ -160,7 +170,7 @@ final class PropertyCheck {
         return good;
     }
 
-    /** What is right of a property's value; null when nothing is. */
+    /** Returns the valid part of a property's value; null if there is none. */
     private @Nullable JsonNode read(String path, JsonNode value, RecordComponent property) {
         Class<?> type = property.getType();
         if (isSection(type)) {
@@ -172,12 +182,12 @@ final class PropertyCheck {
         return type == List.class ? list(path, value, property) : value(path, value, property);
     }
 
-    /** The type of the values of a map. */
+    /** Returns the value type of a property that is a map. */
     static Class<?> mapValues(RecordComponent property) {
         return (Class<?>) ((ParameterizedType) property.getGenericType()).getActualTypeArguments()[1];
     }
 
-    /** What may be set for one event in a section that has {@code events}. */
+    /** Returns the properties of a section that its {@code events} entries may override. */
     static Set<String> ofAnEvent(Class<?> section) {
         return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields");
     }
@@ -244,7 +254,10 @@ final class PropertyCheck {
         return good;
     }
 
-    /** The value with its placeholders resolved; null when it is wrong, or an empty text, which Flowable takes for not set. */
+    /**
+     * Returns a value with its placeholders resolved; null if it is invalid, or an empty text, which Flowable treats as
+     * unset.
+     */
     private @Nullable JsonNode value(String path, JsonNode value, RecordComponent property) {
         JsonNode resolved = value;
         if (value.isTextual() && value.textValue().contains("${") && text(property) != Text.EXPRESSION) {
@@ -271,7 +284,7 @@ final class PropertyCheck {
         return null;
     }
 
-    /** Generators of JSON write whole numbers as {@code 2.0} or {@code 1e3}, too. */
+    /** Normalizes a whole number written as {@code 2.0} or {@code 1e3}, as JSON generators may do. */
     private static JsonNode withoutZeroFraction(JsonNode value, Class<?> type) {
         if ((type != int.class && type != long.class) || value.asText().length() > MAX_LENGTH) {
             return value;
@@ -303,12 +316,12 @@ final class PropertyCheck {
         }
     }
 
-    @SuppressWarnings("unchecked") // both are of the same class
+    @SuppressWarnings("unchecked") // the limit is converted to the value's class
     private static int compare(Object value, String limit) {
         return ((Comparable<Object>) value).compareTo(MAPPER.convertValue(limit, value.getClass()));
     }
 
-    /** By the same calls as Flowable's detectors make for every message. */
+    /** Returns whether the text compiles as XPath, using the same calls as Flowable's detectors. */
     static boolean isXPath(String text) {
         try {
             return XPathFactory.newInstance().newXPath().compile(text) != null;
@@ -321,7 +334,7 @@ final class PropertyCheck {
         return property.getAnnotation(Property.class);
     }
 
-    /** Or a list or map of texts. */
+    /** Returns whether a property holds a text, or a list or map of texts. */
     private static boolean isText(RecordComponent property) {
         return property.getType() == String.class
                 || property.getType() == List.class
@@ -334,7 +347,7 @@ final class PropertyCheck {
                 : rules(property).text();
     }
 
-    /** The texts that a property may have; none when it is no choice. */
+    /** Returns the values from which a property must be chosen; empty if it is not a choice. */
     static List<String> words(RecordComponent property) {
         Class<?> type = property.getType();
         if (type.isEnum()) {
@@ -347,7 +360,7 @@ final class PropertyCheck {
                 : List.of(rules(property).words());
     }
 
-    /** What a property may be, in words. */
+    /** Describes the values that a property accepts, for error messages and the documentation. */
     static String allowed(RecordComponent property) {
         Class<?> type = property.getType();
         List<String> words = words(property);
@@ -367,20 +380,20 @@ final class PropertyCheck {
                 + rules(property).max();
     }
 
-    /** A value that is not accepted. */
+    /** Records a problem with the value at a path. */
     void add(String path, JsonNode value, String message) {
         String shown = printed(names.apply(path), MAX_LENGTH);
         problems.put(path, shown + " = " + printed(value, MAX_LENGTH) + ": " + message);
     }
 
-    /** What is missing, or does not go together; silent when something was said there already. */
+    /** Records a problem unless the condition holds, or a problem at or below that path is already recorded. */
     void require(boolean condition, String path, String message) {
         if (!condition && problems.keySet().stream().noneMatch(told -> (told + ".").startsWith(path + "."))) {
             problems.put(path, names.apply(path) + ": " + message);
         }
     }
 
-    /** Ends the check: when something is wrong, all of it is thrown under this title. */
+    /** Throws one exception that lists the recorded problems under the title; does nothing if there are none. */
     void refuse(String title, Function<String, RuntimeException> exception) {
         if (!problems.isEmpty()) {
             String count = problems.size() == 1 ? ":" : " for " + problems.size() + " reasons:";
@@ -390,7 +403,7 @@ final class PropertyCheck {
         }
     }
 
-    /** Foreign text on one line, cut. */
+    /** Formats an untrusted value as one line of limited length. */
     private static String printed(@Nullable Object value, int maxLength) {
         return Keys.text(Keys.printable(String.valueOf(value)), maxLength);
     }
@@ -403,7 +416,7 @@ final class PropertyCheck {
         return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
     }
 
-    /** The known name that somebody probably meant; of paths the last part counts. */
+    /** Finds the known name that a misspelled one probably means, comparing only the last segment of paths. */
     private static Optional<String> nearest(String name, Collection<String> known) {
         String last = lastName(name);
         return last.length() > MAX_LENGTH
@@ -413,7 +426,10 @@ final class PropertyCheck {
                         .min(Comparator.comparingInt(one -> distance(last, lastName(one))));
     }
 
-    /** Typing errors between two names (Levenshtein); of {@code payload:NAME} the word counts. */
+    /**
+     * Returns the Levenshtein distance of two names, ignoring case and anything after a colon, as in
+     * {@code payload:NAME}.
+     */
     private static int distance(String name, String known) {
         String a = name.split(":", 2)[0].toLowerCase(Locale.ROOT);
         String b = known.split(":", 2)[0].toLowerCase(Locale.ROOT);

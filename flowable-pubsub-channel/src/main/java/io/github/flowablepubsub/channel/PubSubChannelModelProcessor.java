@@ -16,12 +16,12 @@ import org.flowable.eventregistry.impl.pipeline.OutboundChannelModelProcessor;
 import org.flowable.eventregistry.model.ChannelModel;
 
 /**
- * Flowable's hook for channels of type {@code pubsub}. It only tells that something changed, after the commit: the
- * pipeline does not exist yet when Flowable calls it, the deployment may roll back, and for equal JSON Flowable keeps one
- * consumer for two versions, so that its calls alone do not tell which consumers are the right ones.
+ * Flowable's registration hook for channels of type {@code pubsub}. For inbound channels it only signals, after the
+ * commit, that something changed. Flowable's calls alone can't drive the consumers: the pipeline does not exist yet,
+ * the deployment may roll back, and Flowable keeps one consumer for two versions with equal JSON.
  *
- * @param processors all that the engine has; one of them builds the pipelines
- * @param publishers makes what publishes the events of an outbound channel
+ * @param processors all processors of the engine; one of them builds the pipelines
+ * @param publishers creates the adapter that publishes the events of an outbound channel
  * @param changed runs after the commit of a deployment; must not block
  */
 @Internal
@@ -55,8 +55,8 @@ public record PubSubChannelModelProcessor(
         if (!PubSubChannelValidator.isDeployedBefore()) {
             return;
         }
-        // A bean that the file names may have gone with the file. Flowable would not start; what is built here it takes
-        // as it is.
+        // A stored channel may name a bean that no longer exists, which would stop Flowable's startup. So build the
+        // pipeline here, where a failure only disables the channel; Flowable then reuses it.
         try {
             for (ChannelModelProcessor processor : List.copyOf(processors.get())) {
                 if ((processor instanceof InboundChannelModelProcessor

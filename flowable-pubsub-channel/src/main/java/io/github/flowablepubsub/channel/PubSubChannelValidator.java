@@ -15,14 +15,15 @@ import org.flowable.eventregistry.model.ChannelModel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the deployment of a {@code .channel} file of type {@code pubsub} fail when {@link ChannelConfigReader} refuses it. Other
- * channels pass untouched.
+ * Fails the deployment of a {@code .channel} file of type {@code pubsub} that {@link ChannelConfigReader} refuses.
+ * Other channels pass untouched.
  *
- * <p>Flowable reads deployed files again at each start, also those that the app has renamed or deleted since. One that is refused
- * then (a property has gone, the plugin is another version) must not keep the app from starting: the channel is disabled. To tell
- * the two apart, this is the first of Flowable's deployers, too.
+ * <p>Flowable rereads all deployed files at each start, including those that the application has since renamed or
+ * deleted. If such a file is refused, as after a property was removed or the plugin was upgraded, its channel is
+ * disabled and the application still starts. To tell new deployments from stored ones, this class is also Flowable's
+ * first deployer.
  *
- * @param reader null when the plugin is switched off: then every channel is taken, and disabled
+ * @param reader null if the plugin is switched off; every channel is then accepted and disabled
  */
 @Internal
 public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) implements ChannelValidator, Deployer {
@@ -30,9 +31,9 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
     private static final String DEPLOYED_BEFORE = "flowable-pubsub.deployed-before";
 
     /**
-     * Teaches Flowable's converter the type {@code pubsub}. This validator becomes the first one: Flowable's own stops at the
-     * first problem, has other words for it, and takes a placeholder in {@code deserializerType} for a type. May be called
-     * again, by any instance: the newest one stays.
+     * Registers the type {@code pubsub} with Flowable's converter, and makes this its first validator. Flowable's own
+     * validator stops at the first problem, words it differently, and mistakes a placeholder in
+     * {@code deserializerType} for a type. A repeated call, on any instance, replaces the earlier validator.
      */
     public void addTo(ChannelJsonConverter converter) {
         converter.addInboundChannelModelClass(PubSubInboundChannelModel.TYPE, PubSubInboundChannelModel.class);
@@ -51,15 +52,18 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
         }
     }
 
-    /** Whether Flowable reads a deployment of an earlier time right now. */
+    /** Returns whether Flowable is rereading a stored deployment, as opposed to deploying a new one. */
     static boolean isDeployedBefore() {
         CommandContext command = Context.getCommandContext();
         return command != null && Boolean.TRUE.equals(command.getAttribute(DEPLOYED_BEFORE));
     }
 
     /**
-     * @throws FlowableEventJsonException with the message of {@link ChannelConfigReader#read}: the converter would wrap any other
-     *     exception and hide it
+     * Validates a channel of type {@code pubsub}; an invalid channel of a stored deployment is disabled instead of
+     * refused.
+     *
+     * @throws FlowableEventJsonException with the message of {@link ChannelConfigReader#read}, because the converter
+     *     would wrap and hide any other exception
      */
     @Override
     public void validateChannel(ChannelModel channelModel) {
@@ -82,10 +86,10 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
     /** A channel of this plugin, inbound or outbound. */
     interface PubSubChannelModel {
 
-        /** Reads the file, and keeps what it says. */
+        /** Validates the channel's file, and keeps the resulting configuration. */
         void readWith(ChannelConfigReader reader);
 
-        /** Keeps the channel known, and the app running, when the file can't be used. */
+        /** Disables a channel whose file is unusable, so that it stays known and the application keeps running. */
         void disable(String why);
     }
 }

@@ -10,30 +10,32 @@ import org.flowable.eventregistry.model.InboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code .channel} file of type {@code pubsub} as Flowable knows it. Flowable reads it with Jackson 3 or Jackson 2, whichever it
- * has; both hand over the whole file as it is, and {@link ChannelConfigReader} reads that, and sets Flowable's own properties.
+ * Flowable's model of an inbound {@code .channel} file of type {@code pubsub}. Jackson 2 or 3, whichever Flowable uses,
+ * hands over the whole file as a map; {@link ChannelConfigReader} then validates it and sets Flowable's own properties.
  */
 @Internal
 public class PubSubInboundChannelModel extends InboundChannelModel implements PubSubChannelModel {
 
-    /** Value of {@code type} in the file. */
+    /** The value of {@code type} in this plugin's channel files. */
     public static final String TYPE = "pubsub";
 
     private final Map<String, @Nullable Object> file;
 
-    /** What the file says, checked and resolved; null before {@link ChannelConfigReader} has read it. */
+    /** The validated and resolved file; null until {@link ChannelConfigReader} has read it. */
     @Nullable
     ChannelConfig config;
 
     @Nullable
     String whyDisabled;
 
-    /** Set with the file if it names a schema, else with the first message. */
+    /**
+     * The decoder of message bodies: set when the file is read if it names a schema, or else with the first message.
+     */
     volatile @Nullable Decoder decoder;
 
     final ChannelWarnings warnings = new ChannelWarnings();
 
-    /** Flowable asks for the key also where the file can't be used. */
+    /** Wraps the file's content. The key is set at once, because Flowable needs it even if the file is unusable. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public PubSubInboundChannelModel(Map<String, @Nullable Object> file) {
         this.file = file;
@@ -41,7 +43,7 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
         setKey(file.get("key") instanceof String key ? key : null);
     }
 
-    /** What the file says, with its placeholders. Flowable compares it to find out that a channel changed. */
+    /** Returns the file's content with placeholders unresolved. Flowable compares it to detect a changed channel. */
     @JsonValue
     public Map<String, @Nullable Object> file() {
         return file;
@@ -52,7 +54,7 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
         config = reader.read(this);
     }
 
-    /** Flowable builds no pipeline for it then, and resolves no bean. */
+    /** Disables the channel, and clears the options from which Flowable would build a pipeline or resolve a bean. */
     @Override
     public void disable(String why) {
         whyDisabled = why;

@@ -11,13 +11,16 @@ import org.flowable.eventregistry.impl.pipeline.DefaultOutboundEventProcessingPi
 import org.flowable.eventregistry.model.OutboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
-/** An outbound {@code .channel} file of type {@code pubsub} as Flowable knows it, see {@link PubSubInboundChannelModel}. */
+/**
+ * Flowable's model of an outbound {@code .channel} file of type {@code pubsub}. It holds the whole file as a map until
+ * {@link ChannelConfigReader} validates it.
+ */
 @Internal
 public class PubSubOutboundChannelModel extends OutboundChannelModel implements PubSubChannelModel {
 
     private final Map<String, @Nullable Object> file;
 
-    /** What the file says, checked and resolved; null for a channel that can't be used. */
+    /** The validated and resolved file; null if the channel is unusable. */
     @Nullable
     OutboundChannelConfig config;
 
@@ -28,7 +31,7 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
         setKey(file.get("key") instanceof String key ? key : null);
     }
 
-    /** What the file says, with its placeholders. Flowable compares it to find out that a channel changed. */
+    /** Returns the file's content with placeholders unresolved. Flowable compares it to detect a changed channel. */
     @JsonValue
     public Map<String, @Nullable Object> file() {
         return file;
@@ -51,11 +54,11 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
         super.setOutboundEventProcessingPipeline(pipeline);
     }
 
-    /** Who sends through it is told why that fails. */
+    /** Disables the channel, so that every send fails with the given reason. */
     @Override
     public void disable(String why) {
         config = null;
-        setSerializerType("json"); // Flowable refuses a channel without
+        setSerializerType("json"); // Flowable refuses a channel without a serializer type
         setPipelineDelegateExpression(null);
         setOutboundEventProcessingPipeline((OutboundEventProcessingPipeline<Object>) event -> {
             throw new FlowableException("Outbound channel " + getKey() + " can't be used: " + why);

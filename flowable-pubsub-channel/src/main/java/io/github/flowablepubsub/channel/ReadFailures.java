@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells the failures that are a message's fault from those that are not. */
+/** Separates failures caused by a message's content from those of the JVM, the class path or the database. */
 final class ReadFailures {
     private static final int MAX_CAUSES = 50;
     private static final int MAX_CAUSES_SHOWN = 5;
@@ -31,7 +31,7 @@ final class ReadFailures {
                 summary = String.valueOf(cause.getMessage());
             }
         }
-        // A truncated body ends in the same exceptions as a broken connection.
+        // Rule out an unreadable body first: a truncated one throws the same exceptions as a broken connection.
         if (failure instanceof RuntimeException e
                 && causes.stream().noneMatch(UnreadableException.class::isInstance)
                 && DatabaseFailures.isDatabasesFault(e)) {

@@ -11,8 +11,8 @@ import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
  * A deployed channel as this node runs it.
  *
  * @param model Flowable's model of it, which carries the inbound pipeline
- * @param subscriptions full names of those that it consumes: all that its file names, but for those that a channel consumes
- *     that was deployed later
+ * @param subscriptions full names of the subscriptions that it consumes: those in its file, except any that a later
+ *     channel has taken over
  */
 @Internal
 public record RegisteredChannel(
@@ -22,12 +22,11 @@ public record RegisteredChannel(
         return new RegisteredChannel(id, config, model, others);
     }
 
-    /** Flowable's inbound pipeline of this channel. */
     InboundEventProcessingPipeline pipeline() {
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
     }
 
-    /** The bytes that a compressed body takes while it is read, besides its own; 0 for any other. */
+    /** Returns the extra bytes that a gzip body takes while it is read; 0 for an uncompressed body. */
     public long inflatedSize(ByteString body) {
         return Gzip.inflatedSize(body, config.consumer().limits().forReading());
     }

@@ -23,7 +23,7 @@ public record SchemaSettings(
                 @Nullable
                 String encoding) {
 
-    /** Takes a copy; null is none. */
+    /** Copies the revisions; null becomes an empty map. */
     public SchemaSettings {
         revisions = revisions == null ? Map.of() : Map.copyOf(revisions);
     }

@@ -7,15 +7,18 @@ import org.apache.ibatis.parsing.GenericTokenParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Placeholders of an engine without Spring: <code>${name}</code> and <code>${name:default}</code> are replaced by the system
- * property, else by the environment variable of that name, else by the one of the name in capitals with {@code _} for dots
- * and hyphens ({@code orders.time-to-live}: {@code ORDERS_TIME_TO_LIVE}), else by the default. Values are taken as they are.
+ * Resolves placeholders for an engine without Spring. <code>${name}</code> and <code>${name:default}</code> are
+ * replaced by the first of: the system property, the environment variable of that name, the one in upper case with
+ * {@code _} for dots and hyphens ({@code ORDERS_TIME_TO_LIVE} for {@code orders.time-to-live}), the default. Values are
+ * not resolved again.
  */
 @Internal
 public final class SystemPlaceholders implements UnaryOperator<String> {
 
     /**
-     * @throws IllegalArgumentException naming a placeholder that has neither value nor default, or that does not end
+     * Replaces all placeholders in the text.
+     *
+     * @throws IllegalArgumentException if a placeholder has neither a value nor a default, or is not closed
      */
     @Override
     public String apply(String text) {

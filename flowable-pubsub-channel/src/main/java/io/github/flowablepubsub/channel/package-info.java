@@ -1,6 +1,6 @@
 /**
- * What the {@code .channel} files say, the channels that are deployed, and the events in their messages. Must not know: the Pub/Sub
- * client, how a message is correlated, and no type of Jackson 3, which only one of the two Flowable lines has.
+ * Reads {@code .channel} files, tracks the deployed channels, and turns their messages into events. It must not depend
+ * on the Pub/Sub client, on correlation, or on Jackson 3, which only Flowable 8 has.
  */
 @NullMarked
 package io.github.flowablepubsub.channel;

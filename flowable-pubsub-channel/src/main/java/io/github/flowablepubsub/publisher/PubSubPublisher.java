@@ -28,25 +28,30 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Publishes messages one by one and waits for the confirmation of each. The client library's own publisher collects messages in
- * the background; here a job waits for each, and one that has failed must not be sent later behind its back.
+ * Publishes messages one by one, and waits for each confirmation. The client library's batching publisher is not used,
+ * because it could still send a message after its job has failed.
  */
 @Internal
 public final class PubSubPublisher {
 
     private static final Logger log = LoggerFactory.getLogger(PubSubPublisher.class);
 
-    /** As in Google's own publisher: a lost request is retried early, and a slow one gets more time with each attempt. */
+    /**
+     * The timeout of the first publish attempt. As in Google's publisher, a lost request is retried early, and each
+     * later attempt gets more time.
+     */
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
-    /** One for all topics that are reached in the same way, made with the first message. */
+    /** One client for each connection, shared by its topics and created with the first message. */
     private final Map<PubSubConnection, TopicAdminClient> clients = new ConcurrentHashMap<>();
 
-    /** Channels that have published an event since the start. */
+    /** The channels that have published since startup; only a channel's first event is logged at INFO. */
     private final Set<String> publishing = ConcurrentHashMap.newKeySet();
 
     /**
-     * @throws FlowableException when Pub/Sub has not confirmed the message in time; it may have it all the same
+     * Publishes one message and waits for the confirmation.
+     *
+     * @throws FlowableException if Pub/Sub has not confirmed the message in time; it may still have received it
      */
     void publish(Connections connections, OutboundChannelConfig channel, PubsubMessage message) {
         PubSubConnection connection = connections.outbound(channel.key(), channel.connection());
@@ -93,12 +98,12 @@ public final class PubSubPublisher {
 
     private static String advice(Exception failure) {
         if (failure instanceof UncheckedIOException) {
-            return Advice.CREDENTIALS; // creating a client reads nothing else
+            return Advice.CREDENTIALS; // the only I/O in creating a client is loading credentials
         }
         return failure instanceof TimeoutException ? Advice.NETWORK : Advice.forPublish(Status.fromThrowable(failure));
     }
 
-    /** What the network and the service give as passing failures is tried again within the timeout. */
+    /** Returns settings that retry transient failures of the network and the service within the timeout. */
     private static RetrySettings retries(Duration timeout) {
         return RetrySettings.newBuilder()
                 .setInitialRetryDelayDuration(Duration.ofMillis(100))
@@ -111,13 +116,16 @@ public final class PubSubPublisher {
                 .build();
     }
 
-    /** Credentials may take long: who has a client does not wait for one that is being made. */
+    /**
+     * Returns the connection's client. Loading credentials can be slow, so a caller whose client exists never waits for
+     * the creation of another.
+     */
     private TopicAdminClient client(PubSubConnection connection) {
         TopicAdminClient client = clients.get(connection);
         return client == null ? clients.computeIfAbsent(connection, PubSubConnection::publisher) : client;
     }
 
-    /** Closes the connections; messages that are being sent are finished first, up to the timeout. */
+    /** Closes the connections, after waiting up to the timeout for messages that are being sent. */
     public void close(Duration stop) {
         long end = System.nanoTime() + stop.toNanos();
         clients.values().forEach(TopicAdminClient::shutdown);

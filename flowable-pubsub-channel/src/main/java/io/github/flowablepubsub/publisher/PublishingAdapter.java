@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the events of one outbound channel. Returns when Pub/Sub has confirmed the message, so that the job that sends it is
- * done, or fails and is tried again by the engine.
+ * Publishes the events of one outbound channel. A send returns only when Pub/Sub has confirmed the message; otherwise
+ * its job fails, and the engine retries it.
  */
 @Internal
 public final class PublishingAdapter implements OutboundEventChannelAdapter<Object> {
@@ -83,7 +83,10 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         });
     }
 
-    /** Binary content mode of the CloudEvents Pub/Sub binding. Header fields and fixed attributes take precedence. */
+    /**
+     * Adds the CloudEvents attributes in the binary content mode of the Pub/Sub binding. Header fields and fixed
+     * attributes take precedence.
+     */
     private void addContext(
             Map<String, String> attributes, OutboundChannelConfig.CloudEvents context, EventInstance event, String id) {
         attributes.put("ce-specversion", "1.0");
@@ -100,7 +103,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
                 && !channel.serializerType().equals("expression")) {
             contentType = "application/" + channel.serializerType();
         }
-        if (contentType != null) { // the binding names both
+        if (contentType != null) { // the CloudEvents binding names both attributes
             attributes.put("content-type", contentType);
             attributes.put("ce-datacontenttype", contentType);
         }
@@ -114,7 +117,10 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         }
     }
 
-    /** Of the job that sends the event; without one the event is sent within a transaction, and new with each try. */
+    /**
+     * Returns the event id that the sending job has set. An event sent without a job, inside the caller's transaction,
+     * gets a new id on each attempt.
+     */
     private String eventId() {
         CommandContext command = Context.getCommandContext();
         Object id = command == null ? null : command.getAttribute(MessageKeys.EVENT_ID);
@@ -154,7 +160,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         return field(event.getEventInstance(), "orderingKey.eventField", key.eventField());
     }
 
-    /** The value of the field that an option names. Warns once if the event has no such field. */
+    /** Returns the value of the event field that an option names. Warns once if the event has no such field. */
     private @Nullable Object field(EventInstance event, String option, @Nullable String name) {
         List<EventPayloadInstance> fields = event.getPayloadInstances().stream()
                 .filter(field -> field.getDefinitionName().equals(name))

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine's job that sends an event, with an id for the event that stays the same however often the job is tried, moved or
- * repaired. So a receiver recognises an event that was published, but whose job did not commit.
+ * Wraps the engine's send-event job to give the event an id that stays the same when the job is retried or moved. A
+ * receiver can so recognise the duplicate of an event that was published by a job that did not commit.
  */
 @Internal
 public record SendEventJobHandler(JobHandler job) implements JobHandler {
@@ -36,7 +36,7 @@ public record SendEventJobHandler(JobHandler job) implements JobHandler {
                     entity.getProcessInstanceId());
             return;
         }
-        // Engines without Spring Boot count their ids, each from 1: the time makes them unique.
+        // Engines without Spring Boot each number their ids from 1, so add the start time to make the id unique.
         context.addAttribute(
                 MessageKeys.EVENT_ID,
                 entity.getCorrelationId() + "-"

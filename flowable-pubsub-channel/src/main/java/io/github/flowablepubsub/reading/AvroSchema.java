@@ -80,15 +80,15 @@ final class AvroSchema extends TopicSchema {
 
     @Override
     TreeSource json(JsonSource body, Limits limits) {
-        body.checkAsTree(limits, 1); // the library buffers fields that are out of order
+        body.checkAsTree(limits, 1); // the Avro library buffers fields that are out of order
 
         json(ByteSource.wrap(withPlainFractions(body))).accept(new TreeVisitor(limits));
         return json(body.text().asByteSource(StandardCharsets.UTF_8));
     }
 
     /**
-     * Avro reads an int that has a decimal point by way of a float, so 1.00000001 becomes 1. In this copy all such numbers are 0.5,
-     * which it refuses for int and long.
+     * Returns a copy of the JSON, for validation, with risky decimals replaced by 0.5, which Avro refuses for int and
+     * long. Avro reads an int with a decimal point through a float, so 1.00000001 would become 1.
      */
     private static byte[] withPlainFractions(JsonSource body) {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();

@@ -27,13 +27,16 @@ public abstract class Body {
         };
     }
 
-    /** The whole body as Flowable's beans expect it: a JSON node, a document, text or bytes. */
+    /** Returns the whole body as Flowable's beans expect it: a JSON node, a document, text or bytes. */
     public abstract Object whole();
 
     /** Throws {@link UnreadableException} if the body is malformed or past a limit. */
     public void validate() {}
 
-    /** The event key or tenant at a location; null when there is none. As in Flowable, a JSON pointer only finds strings. */
+    /**
+     * Returns the event key or tenant at a location; null if there is none. As in Flowable, a JSON pointer only finds
+     * strings.
+     */
     public @Nullable String text(Location location) {
         Value value = find(List.of(location)).get(location);
         if (value == null || (location.child() == null && value.kind() != Kind.TEXT)) {
@@ -42,12 +45,12 @@ public abstract class Body {
         return value.text();
     }
 
-    /** The values that exist at these locations. */
+    /** Returns the values at the given locations, without entries for those that do not exist. */
     Map<Location, Value> find(Collection<Location> locations) {
         return Map.of();
     }
 
-    /** Throws {@link UnreadableException} if there is a value at this path that can't have fields. */
+    /** Throws {@link UnreadableException} if the value at the path exists but is not an object with fields. */
     void requireObject(String path) {}
 
     /** Feeds the names in the body to a search for missing fields. */

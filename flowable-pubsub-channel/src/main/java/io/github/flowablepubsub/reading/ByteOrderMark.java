@@ -10,7 +10,7 @@ public final class ByteOrderMark {
 
     private ByteOrderMark() {}
 
-    /** The content without a mark; the same array when it has none. */
+    /** Returns the content without a byte-order mark; the same array if it has none. */
     public static byte[] strip(byte[] content) {
         return length(content) == 0 ? content : Arrays.copyOfRange(content, MARK.length, content.length);
     }

@@ -15,23 +15,23 @@ public interface Decoder {
     /** Opens a body; it is parsed when it is first used. */
     Body open(byte[] body, Map<String, String> attributes, Limits limits);
 
-    /** JSON, with the syntax extensions that the engine's own deserializer accepts. */
+    /** Returns a JSON decoder with the syntax extensions that the engine's own deserializer accepts. */
     static Decoder json(Consumer<String> engineDeserializer) {
         JsonFactory syntax = JsonSyntax.acceptedBy(engineDeserializer);
         return (body, attributes, limits) -> new TreeBody(JsonSource.of(Gzip.inflate(body, limits), syntax), limits);
     }
 
-    /** XML without a document type. */
+    /** Returns an XML decoder that refuses document type declarations. */
     static Decoder xml() {
         return (body, attributes, limits) -> new XmlBody(new XmlParser(Gzip.inflate(body, limits), limits));
     }
 
-    /** Text or bytes. */
+    /** Returns a decoder that leaves the body unparsed, as text or bytes. */
     static Decoder raw() {
         return (body, attributes, limits) -> new RawBody(body, limits);
     }
 
-    /** Text where the body is valid UTF-8, else the bytes. */
+    /** Returns the body as a string if it is valid UTF-8, or else as bytes. */
     static Object textOrBytes(byte[] body) {
         return Utf8.isWellFormed(body) ? new String(body, StandardCharsets.UTF_8) : body;
     }

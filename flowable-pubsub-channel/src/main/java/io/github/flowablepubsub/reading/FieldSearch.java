@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Looks through a body for fields that are not where the channel expects them. */
+/** Searches a body for fields that are not where the channel expects them. */
 final class FieldSearch {
 
-    /** Other names may be data, such as the keys of a map, and are not shown. */
+    /** Names that are safe to show in a hint. Others may be data, such as the keys of a map, and are masked. */
     private static final Pattern IDENTIFIER = Pattern.compile("@?[A-Za-z_][A-Za-z_-]{0,40}[0-9]?");
 
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf("_-@ ");
@@ -28,12 +28,12 @@ final class FieldSearch {
         wanted = fields.stream().map(FieldSearch::normalize).collect(Collectors.toSet());
     }
 
-    /** Makes {@code orderId}, {@code OrderID} and {@code order_id} equal. */
+    /** Normalizes a name, so that {@code orderId}, {@code OrderID} and {@code order_id} are equal. */
     static String normalize(String name) {
         return SEPARATORS.removeFrom(name).toLowerCase(Locale.ROOT);
     }
 
-    /** The first call is for the body itself. */
+    /** Descends into a member, or into an array element if the name is null. The first call is for the body itself. */
     void enter(@Nullable String name) {
         path.add(name == null ? "*" : name);
         String key = name == null ? "" : normalize(name);
@@ -49,7 +49,7 @@ final class FieldSearch {
         path.remove(path.size() - 1);
     }
 
-    /** The shortest path to something of this name; null when there is none. */
+    /** Returns the shortest path to a member whose name resembles the field's; null if there is none. */
     @Nullable
     String pathOf(String field) {
         List<String> names = found.get(normalize(field));

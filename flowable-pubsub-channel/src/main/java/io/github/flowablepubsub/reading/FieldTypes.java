@@ -9,24 +9,30 @@ import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts values exactly to the types that event definitions declare. Flowable reads a text, or too large a number, as 0, and the
- * instance that waits for 0 gets the message.
+ * Converts values exactly to the types that event definitions declare. Flowable itself reads a text or an oversized
+ * number as 0, so the instance that waits for 0 would get the message.
  */
 @Internal
 public final class FieldTypes {
     private static final Set<String> STANDARD = Set.of("string", "integer", "long", "double", "boolean", "json");
 
-    /** The same limit as Jackson's: the time to read a number grows with the square of its length. */
+    /**
+     * The longest accepted number, as in Jackson, because the time to parse a number grows with the square of its
+     * length.
+     */
     static final int MAX_DIGITS = 1000;
 
     private FieldTypes() {}
 
-    /** Whether Flowable knows this type. */
+    /** Returns whether the name is one of Flowable's built-in field types. */
     public static boolean isStandard(@Nullable String type) {
         return type != null && STANDARD.contains(type);
     }
 
-    /** The value for the event. A type that Flowable lacks gets the text, as it does there. */
+    /**
+     * Converts a value to its field's declared type. A type that Flowable does not know gets the text, as it does in
+     * Flowable.
+     */
     static @Nullable Object read(String eventKey, EventPayload field, Value value) {
         String text = value.text();
         String type = isStandard(field.getType()) ? field.getType() : "string";
@@ -54,7 +60,7 @@ public final class FieldTypes {
                 + " there that is not exactly one; fix the publisher, the field's type or its mapping");
     }
 
-    /** The same value in one of Flowable's scalar types, null when there is none. */
+    /** Converts text to one of Flowable's scalar types; null if the type can't represent it exactly. */
     public static @Nullable Object exact(String type, String text) {
         try {
             return switch (type) {
@@ -78,7 +84,10 @@ public final class FieldTypes {
         return new BigDecimal(digits);
     }
 
-    /** Fractions are rounded, as is the way of a double, but never to 0; whole numbers must keep the digits that were sent. */
+    /**
+     * Converts a number to a double, or returns null. A fraction may be rounded, but never to 0; a whole number must
+     * keep its digits.
+     */
     private static @Nullable Double exactDouble(BigDecimal number) {
         double nearest = number.doubleValue();
         BigDecimal digits = number.stripTrailingZeros();

@@ -22,11 +22,11 @@ import org.flowable.eventregistry.impl.serialization.StringToJsonDeserializer;
 import org.flowable.eventregistry.model.EventModel;
 import org.jspecify.annotations.Nullable;
 
-/** All reflection over what differs between Flowable 7 with Jackson 2 and Flowable 8 with Jackson 3. */
+/** Bridges, by reflection, the differences between Flowable 7 with Jackson 2 and Flowable 8 with Jackson 3. */
 @Internal
 public final class FlowableJson {
 
-    /** Expanding a larger exponent would stall whoever calculates with the number. */
+    /** The largest accepted exponent. Expanding a larger one would stall any code that calculates with the number. */
     private static final int MAX_SCALE = 10_000;
 
     private static final Class<?> NODE =
@@ -58,7 +58,7 @@ public final class FlowableJson {
         return new TreeBody(JsonSource.of(json), Limits.NONE).whole();
     }
 
-    /** Whether a tree has a decimal, other than a plain double, that matches. */
+    /** Returns whether a JSON tree contains a {@code BigDecimal} number that matches the predicate. */
     static boolean anyDecimal(Object node, Predicate<BigDecimal> matches) {
         if (DECIMAL.getDeclaringClass().isInstance(node)) {
             return call(DECIMAL_VALUE, node) instanceof BigDecimal number && matches.test(number);
@@ -75,7 +75,7 @@ public final class FlowableJson {
         return NODE.isInstance(value);
     }
 
-    /** With a small table: large bodies consist of many small objects. */
+    /** Creates an object node with a small hash table, because large bodies consist of many small objects. */
     static Object object() {
         return create(OBJECT, FACTORY, new LinkedHashMap<>(4));
     }
@@ -122,7 +122,9 @@ public final class FlowableJson {
         return number.bitLength() < Long.SIZE ? node(LONG, number.longValue()) : node(BIG_INTEGER, number);
     }
 
-    /** A double, as in Flowable, where that keeps the digits. */
+    /**
+     * Creates the node of a decimal: a double, as in Flowable, if that keeps the digits, or else a {@code BigDecimal}.
+     */
     private static Object decimal(String text) {
         double nearest = Double.parseDouble(text);
         if (Double.toString(nearest).equals(text)) {
@@ -156,7 +158,7 @@ public final class FlowableJson {
         return List.of();
     }
 
-    /** The application's JsonPayloadValueTransformer; null when it has none, as always on Flowable 7. */
+    /** Returns the application's {@code JsonPayloadValueTransformer}; null if it has none, as always on Flowable 7. */
     public static @Nullable ValueTransformer transformer(
             EventRegistryEngineConfiguration registry, @Nullable String parentDeploymentId, @Nullable String tenantId) {
         Object custom = JACKSON_3 ? call(Flowable8.GET_TRANSFORMER, registry) : null;
@@ -176,7 +178,7 @@ public final class FlowableJson {
                         tenantId));
     }
 
-    /** Never loaded on Flowable 7. */
+    /** Holds the members that only Flowable 8 has, in a class that Flowable 7 never loads. */
     private static final class Flowable8 {
         static final Method GET_TRANSFORMER =
                 method(EventRegistryEngineConfiguration.class, "getJsonPayloadValueTransformer");

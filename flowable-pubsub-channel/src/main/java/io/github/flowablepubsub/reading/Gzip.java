@@ -7,23 +7,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
-/** Recognises gzip by its magic number: publishers do not agree on an attribute for it. */
+/** Inflates gzip bodies. They are recognised by their magic number, because publishers do not agree on an attribute. */
 @Internal
 public final class Gzip {
     private static final ByteString MAGIC = ByteString.copyFrom(new byte[] {0x1f, (byte) 0x8b, 8});
 
     private Gzip() {}
 
-    /** The bytes that inflating allocates: none if the body is not gzip, is corrupt, or is past the limit. */
+    /** Returns the bytes that inflating the body allocates; 0 if it is not gzip, is corrupt, or exceeds the limit. */
     public static int inflatedSize(ByteString body, Limits limits) {
         try {
             return body.startsWith(MAGIC) ? measure(body, limits) : 0;
         } catch (IOException | UnreadableException e) {
-            return 0; // reading the body reports it
+            return 0; // the failure is reported when the body is read
         }
     }
 
-    /** The inflated body; the same array when it is not gzip. */
+    /** Returns the inflated body; the same array if it is not gzip. */
     static byte[] inflate(byte[] bytes, Limits limits) {
         ByteString body = UnsafeByteOperations.unsafeWrap(bytes);
         if (!body.startsWith(MAGIC)) {
@@ -38,7 +38,10 @@ public final class Gzip {
         }
     }
 
-    /** A pass of its own, so that a body past the limit allocates nothing. It also verifies the checksum. */
+    /**
+     * Measures the inflated size in a separate pass, so that an oversized body allocates nothing. Also verifies the
+     * checksum.
+     */
     private static int measure(ByteString body, Limits limits) throws IOException {
         try (InputStream in = open(body)) {
             byte[] buffer = new byte[8192];

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Streams JSON text. Numbers keep their digits, because they are never converted here. */
 record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
 
-    /** Up to this size a copy is cheaper than a decoder with its buffer. */
+    /** The body size up to which copying to a string is cheaper than a streaming charset decoder with its buffer. */
     private static final int SMALL_BODY = 8192;
 
     static JsonSource of(String text) {
@@ -37,7 +37,7 @@ record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
         return new JsonSource(ByteSource.wrap(body).slice(start, length).asCharSource(StandardCharsets.UTF_8), syntax);
     }
 
-    /** Validates text that a library is about to load whole. */
+    /** Checks the text against the limits before a library loads all of it, holding the given number of copies. */
     void checkAsTree(Limits limits, int copies) {
         TreeVisitor counter = new TreeVisitor(limits);
         accept(counter);
@@ -52,7 +52,7 @@ record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
     /** Streams the text as the value of a member. */
     void accept(@Nullable String name, TreeVisitor visitor) {
         try (JsonParser parser = syntax.createParser(text.openStream())) {
-            if (parser.nextToken() == null) { // attributes without a body are legal
+            if (parser.nextToken() == null) { // a message may have attributes and no body
                 visitor.begin(name, Kind.OBJECT);
                 visitor.end();
                 return;

@@ -51,7 +51,10 @@ final class JsonSyntax {
         }
     }
 
-    /** Depth is left to {@link Limits}, whose error names the option. */
+    /**
+     * Returns a parser builder without Jackson's depth and string limits. Depth is left to {@link Limits}, whose error
+     * names the option.
+     */
     private static JsonFactoryBuilder builder() {
         return new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)

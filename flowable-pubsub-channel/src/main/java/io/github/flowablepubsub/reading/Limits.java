@@ -6,10 +6,10 @@ import io.github.flowablepubsub.Internal;
 @Internal
 public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxInflatedBytes) {
 
-    /** For content that the application already holds in memory. */
+    /** No limits, for content that the application already holds in memory. */
     public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** The same without a limit on tokens. */
+    /** Returns a copy without the token limits. */
     public Limits withAnyTokens() {
         return new Limits(maxDepth, Long.MAX_VALUE, Long.MAX_VALUE, maxInflatedBytes);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record Location(String path, @Nullable String child) {
-    /** The value at a path. */
+    /** Returns the location of the value at the path itself. */
     public static Location at(String path) {
         return new Location(path, null);
     }

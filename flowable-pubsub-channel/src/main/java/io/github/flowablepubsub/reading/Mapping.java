@@ -6,7 +6,7 @@ import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the fields of one event are.
+ * Where the fields of one event are in a message.
  *
  * @param root path under which fields are looked up by name; empty for the top level
  * @param fields by field name: a path from the top of the body, or {@code attribute:NAME}
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record Mapping(String root, Map<String, String> fields) {
 
-    /** Every field is at the top level, under its own name. */
+    /** The default mapping: every field is at the top level, under its own name. */
     public static final Mapping NONE = new Mapping("", Map.of());
 
-    /** Begins a source that is a Pub/Sub attribute. */
+    /** The prefix of a field source that names a Pub/Sub attribute. */
     public static final String ATTRIBUTE = "attribute:";
 
     /** Whether an XPath has a namespace prefix that would never match. Only paths of plain child steps may have prefixes. */
@@ -26,12 +26,12 @@ public record Mapping(String root, Map<String, String> fields) {
         return withoutLiterals.contains(":") && XmlPath.parse(xpath) == null;
     }
 
-    /** Whether the mapping changes where this field is. */
+    /** Returns whether the mapping moves the field away from its default location. */
     public boolean moves(EventPayload field) {
         return fields.containsKey(field.getName()) || (!root.isEmpty() && !field.isFullPayload());
     }
 
-    /** The attribute that is tried first; null when the field has none. */
+    /** Returns the attribute from which a field is read before the body is tried; null if there is none. */
     @Nullable
     String attribute(EventPayload field, boolean rawBody) {
         String source = fields.get(field.getName());
@@ -41,7 +41,7 @@ public record Mapping(String root, Map<String, String> fields) {
         return (field.isHeader() || rawBody) && !field.isFullPayload() ? field.getName() : null;
     }
 
-    /** Null when the field is mapped to an attribute. */
+    /** Returns where a field is in the body; null if it is mapped to an attribute. */
     @Nullable
     Location location(EventPayload field) {
         String source = fields.get(field.getName());

@@ -12,6 +12,8 @@ record MissingFields(Mapping mapping, Body body, Set<String> attributes) {
     private static final int MAX_FIELDS = 3;
 
     /**
+     * Returns a hint about missing fields; null if there is nothing to report.
+     *
      * @param evenIfAbsent also report fields that are nowhere in the message
      */
     @Nullable

@@ -29,7 +29,10 @@ public final class PayloadReader {
         this.attributes = attributes;
     }
 
-    /** Call this first: an attribute takes precedence over the body. */
+    /**
+     * Reads the selected fields from the attributes. Call it before {@link #readBody}, because an attribute takes
+     * precedence.
+     */
     public void readAttributes(Predicate<EventPayload> which) {
         for (EventPayload field : missing(which)) {
             String name = mapping.attribute(field, body instanceof RawBody);
@@ -40,7 +43,10 @@ public final class PayloadReader {
         }
     }
 
-    /** Deduplication compares header fields as well as the body, to tell a duplicate from a conflict. */
+    /**
+     * Marks a field that was read from an attribute as a header, so that deduplication compares it to tell a duplicate
+     * from a conflict.
+     */
     private static EventPayload asHeader(EventPayload field) {
         if (field.isHeader()) {
             return field;
@@ -50,7 +56,7 @@ public final class PayloadReader {
         return header;
     }
 
-    /** Reads those of the fields that have no value yet. */
+    /** Reads the selected fields that have no value yet from the body. */
     public void readBody(Predicate<EventPayload> which, @Nullable ValueTransformer transformer) {
         Map<EventPayload, Location> wanted = new LinkedHashMap<>();
         for (EventPayload field : missing(which)) {
@@ -85,7 +91,7 @@ public final class PayloadReader {
         add(new EventPayloadInstanceImpl(field, value));
     }
 
-    /** The fields that were found, in the order of their definition. */
+    /** Returns the fields that were found, in the order of the event definition. */
     public List<EventPayloadInstance> payload() {
         Map<String, EventPayloadInstance> rest = new LinkedHashMap<>(payload);
         List<EventPayloadInstance> ordered = new ArrayList<>();
@@ -99,7 +105,7 @@ public final class PayloadReader {
         return ordered;
     }
 
-    /** Those of the fields that were not found so far. */
+    /** Returns the selected fields that have not been found so far. */
     public List<EventPayload> missing(Predicate<EventPayload> which) {
         return event.getPayload().stream()
                 .filter(field -> !payload.containsKey(field.getName()) && which.test(field))
@@ -107,12 +113,12 @@ public final class PayloadReader {
     }
 
     /**
-     * Explains missing fields where that suggests a wrong mapping: the body has none of its fields, or a correlation parameter
-     * is somewhere else.
+     * Explains missing fields where that suggests a wrong mapping: the body has none of its fields, or a correlation
+     * parameter is somewhere else.
      *
      * @param expected the fields that the message itself should have
      * @return cause and fix without values; null when there is nothing to report
-     * @throws UnreadableException when the body has a shape without fields
+     * @throws UnreadableException if the body is not an object with fields
      */
     public @Nullable String diagnose(Predicate<EventPayload> expected) {
         List<EventPayload> missing = missing(expected);

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A Protobuf message type. */
+/** The schema of a Protobuf topic: one message type. */
 final class ProtobufSchema extends TopicSchema {
     private static final Pattern LONG_NUMBER = Pattern.compile("[\\p{Nd}.eE+-]{10000,}+");
 
@@ -36,7 +36,10 @@ final class ProtobufSchema extends TopicSchema {
         throw new IllegalArgumentException("The class is not a message; write a nested class as Outer$Message");
     }
 
-    /** Without a name, the only message of the last file: protoc lists imports first. */
+    /**
+     * Loads a message type from a descriptor set. Without a name it takes the only message of the last file, because
+     * protoc lists imports first.
+     */
     static TopicSchema parse(byte[] descriptorSet, @Nullable String messageType) {
         List<Descriptor> types = new ArrayList<>();
         for (FileDescriptor file : files(descriptorSet)) {
@@ -91,7 +94,10 @@ final class ProtobufSchema extends TopicSchema {
         }
     }
 
-    /** Unknown names are refused: ignoring them would also read an unknown enum value as the default one. */
+    /**
+     * Parses Protobuf JSON. Unknown names are refused, because ignoring them would also read an unknown enum value as
+     * the default one.
+     */
     @Override
     TreeSource json(JsonSource body, Limits limits) {
         body.checkAsTree(limits, 3); // the library holds a Gson tree, builders and the message at once
@@ -106,7 +112,7 @@ final class ProtobufSchema extends TopicSchema {
         }
     }
 
-    /** The library parses numbers in quotes, in a time that grows with the square of their length. */
+    /** Refuses very long quoted numbers, which the Protobuf library parses in quadratic time. */
     private static void refuseLongNumbers(JsonSource body, Limits limits) {
         body.accept(new TreeVisitor(limits) {
             @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks binary Protobuf against the limits before it is parsed: the library builds the whole message. */
 final class ProtobufSize {
 
-    /** The library keeps an unknown field in several lists. */
+    /** The token cost of an unknown field, which the Protobuf library keeps in several lists. */
     private static final int TOKENS_OF_UNKNOWN_FIELD = 6;
 
     private final CodedInputStream in;

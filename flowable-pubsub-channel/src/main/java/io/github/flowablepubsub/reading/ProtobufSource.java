@@ -25,7 +25,9 @@ record ProtobufSource(Message root) implements TreeSource {
         message(null, root, visitor);
     }
 
-    /** Protobuf's JSON accepts both {@code order_id} and {@code orderId}. */
+    /**
+     * Returns the camel-case form of a name, because Protobuf's JSON accepts both {@code order_id} and {@code orderId}.
+     */
     @Override
     public String alias(String name) {
         return name.contains("_") ? CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, name) : name;
@@ -51,7 +53,10 @@ record ProtobufSource(Message root) implements TreeSource {
         visitor.end();
     }
 
-    /** The library sets aside a value of another type, and reports the field's default in its place. */
+    /**
+     * Refuses a field that was written with another type. The Protobuf library would set its value aside and report the
+     * default.
+     */
     private static void requireKnownTypes(Message message) {
         for (int number : message.getUnknownFields().asMap().keySet()) {
             FieldDescriptor field = message.getDescriptorForType().findFieldByNumber(number);

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.reading;
 
-/** A body that is not parsed. */
+/** A body that is passed on unparsed, as text or bytes. */
 final class RawBody extends Body {
     private final byte[] body;
     private final Limits limits;

@@ -21,7 +21,7 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
     @Override
     public Body open(byte[] body, Map<String, String> attributes, Limits limits) {
         TopicSchema writer = writer(attributes.get(REVISION));
-        // What Pub/Sub has validated is not compressed, even if it happens to begin like gzip.
+        // A body that Pub/Sub has validated against the schema is never compressed, even if it begins like gzip.
         byte[] data = attributes.containsKey(ENCODING) ? body : Gzip.inflate(body, limits);
         String encoding = attributes.getOrDefault(ENCODING, defaultEncoding);
         if (encoding.equalsIgnoreCase("binary")) {

@@ -45,7 +45,7 @@ final class Selection extends TreeVisitor {
         this.source = source;
     }
 
-    /** The slot that the pass will fill for this location. */
+    /** Registers a location, and returns the slot that the pass will fill with its value. */
     Slot want(Location location) {
         Slot slot = root;
         for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
@@ -87,14 +87,14 @@ final class Selection extends TreeVisitor {
         }
         List<Slot> slots = open.isEmpty() ? List.of(root) : children(name);
         for (Slot slot : slots) {
-            slot.clear(); // of duplicate names the last one counts, as in Flowable
+            slot.clear(); // the last of duplicate names wins, as in Flowable
             slot.kind = kind;
             slot.firstToken = tokens();
         }
         return slots;
     }
 
-    /** More than one where pointers spell a member both by its name and by its alias. */
+    /** Returns the slots for a member. There are several if pointers use both its name and its alias. */
     private List<Slot> children(@Nullable String name) {
         List<Slot> slots = new ArrayList<>();
         for (Slot parent : open.element()) {

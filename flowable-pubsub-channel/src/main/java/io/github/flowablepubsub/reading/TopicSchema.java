@@ -14,29 +14,29 @@ import org.jspecify.annotations.Nullable;
 public abstract class TopicSchema {
     TopicSchema() {}
 
-    /** From an {@code .avsc} file. */
+    /** Loads an Avro schema from an {@code .avsc} file. */
     public static TopicSchema avro(String resource) {
         requireAvro();
         return AvroSchema.parse(load(resource));
     }
 
-    /** From a class that Avro has generated. */
+    /** Loads an Avro schema from a class that Avro has generated. */
     public static TopicSchema avroClass(String name) {
         requireAvro();
         return AvroSchema.of(generated(name, "getClassSchema"));
     }
 
-    /** From a descriptor set. */
+    /** Loads a Protobuf message type from a descriptor set. */
     public static TopicSchema protobuf(String resource, @Nullable String messageType) {
         return ProtobufSchema.parse(load(resource), messageType);
     }
 
-    /** From a class that protoc has generated. */
+    /** Loads a Protobuf message type from a class that protoc has generated. */
     public static TopicSchema protobufClass(String name) {
         return ProtobufSchema.of(generated(name, "getDescriptor"));
     }
 
-    /** Loads another revision, whose messages are to be read in place of this one's. */
+    /** Loads another revision of this schema, for messages that were written with that revision. */
     public abstract TopicSchema revision(String resource);
 
     abstract TreeSource binary(byte[] body, Limits limits);

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A JSON, Avro or Protobuf body. */
+/** A body in JSON's data model: JSON, Avro or Protobuf. */
 final class TreeBody extends Body {
     private static final Location TOP = Location.at("");
 
@@ -67,7 +67,10 @@ final class TreeBody extends Body {
         return found;
     }
 
-    /** A filter or detector may change the tree, and in Flowable the fields then come from the changed one. */
+    /**
+     * Finds values in a tree that a filter or detector has changed, because Flowable also takes the fields from the
+     * changed tree.
+     */
     private static Map<Location, Value> changedByBean(Object tree, Collection<Location> locations) {
         return Body.deserialized(tree).find(locations);
     }

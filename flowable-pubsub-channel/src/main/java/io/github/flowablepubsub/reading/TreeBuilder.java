@@ -17,7 +17,7 @@ final class TreeBuilder extends TreeVisitor {
     private final long firstToken;
     private final Deque<Object> open = new ArrayDeque<>();
 
-    /** Line items repeat their units and prices. Value nodes are immutable, so one serves all. */
+    /** Value nodes to reuse. They are immutable, and large bodies repeat values such as units and prices. */
     private final Map<Scalar, Object> shared = new HashMap<>();
 
     private @Nullable Object root;
@@ -27,7 +27,10 @@ final class TreeBuilder extends TreeVisitor {
         this.firstToken = firstToken;
     }
 
-    /** An earlier pass has found the position, and has checked the limits. */
+    /**
+     * Builds the object or array that starts at the given token. An earlier pass must have found it and checked the
+     * limits.
+     */
     static Object build(TreeSource source, long firstToken) {
         TreeBuilder builder = new TreeBuilder(firstToken);
         source.accept(builder);

@@ -5,7 +5,7 @@ package io.github.flowablepubsub.reading;
 interface TreeSource {
     void accept(TreeVisitor visitor);
 
-    /** A second name under which a member is found. */
+    /** Returns a second name under which a member can be found; by default the name itself. */
     default String alias(String name) {
         return name;
     }

@@ -25,18 +25,18 @@ class TreeVisitor {
         onEnd();
     }
 
-    /** The text is only decoded on demand, and only during this call. */
+    /** Visits a scalar. Its text is decoded on demand, and is available only during this call. */
     final void scalar(@Nullable String name, Kind kind, Supplier<String> text) {
         count(name);
         onScalar(name, kind, text);
     }
 
-    /** NaN and the infinities are text, because JSON has no such numbers. */
+    /** Visits a number. NaN and the infinities are passed as text, because JSON has no such numbers. */
     final void number(@Nullable String name, Number number) {
         scalar(name, Double.isFinite(number.doubleValue()) ? Kind.NUMBER : Kind.TEXT, number::toString);
     }
 
-    /** Tokens so far, which identifies a position across passes. */
+    /** Returns the number of tokens visited so far, which identifies a position across passes. */
     final long tokens() {
         return tokens;
     }

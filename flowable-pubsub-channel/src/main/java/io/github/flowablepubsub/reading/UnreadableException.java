@@ -2,7 +2,10 @@ package io.github.flowablepubsub.reading;
 
 import io.github.flowablepubsub.Internal;
 
-/** A message can't be read. The text names cause and fix and quotes no values, so it may be logged; its cause may not. */
+/**
+ * Signals that a message can't be read. Its text names the cause and the fix and quotes no values, so it may be logged;
+ * the wrapped exception may quote the body.
+ */
 @Internal
 public final class UnreadableException extends RuntimeException {
     public UnreadableException(String causeAndFix) {

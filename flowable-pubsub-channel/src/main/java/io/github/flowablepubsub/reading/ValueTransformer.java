@@ -22,7 +22,10 @@ public final class ValueTransformer {
         this.stock = stock;
     }
 
-    /** Most transformers leave some types to Flowable's default, which reads a wrong number as 0. Those are read exactly. */
+    /**
+     * Converts a value with the application's transformer. If the result equals Flowable's default, which reads an
+     * invalid number as 0, the value is converted exactly instead.
+     */
     @Nullable
     Object read(String eventKey, EventPayload field, Value value) {
         Object node = value.json().get();

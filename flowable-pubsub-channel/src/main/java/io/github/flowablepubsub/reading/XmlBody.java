@@ -16,7 +16,7 @@ import org.w3c.dom.Node;
 import org.xml.sax.Attributes;
 import org.xml.sax.ext.DefaultHandler2;
 
-/** An XML body. */
+/** An XML body, parsed only as far as the requested paths need. */
 final class XmlBody extends Body {
     private final @Nullable XmlParser parser;
     private @Nullable Document whole;
@@ -46,7 +46,7 @@ final class XmlBody extends Body {
         }
     }
 
-    /** Of several matches the first one counts, as with Flowable's detectors. */
+    /** Returns the text of the first node that matches the location, as Flowable's detectors do; null if none does. */
     @Override
     public @Nullable String text(Location location) {
         List<Node> nodes = select(documentFor(List.of(location)), location.path());

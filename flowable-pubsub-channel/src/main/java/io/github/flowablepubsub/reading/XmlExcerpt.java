@@ -16,7 +16,7 @@ import org.xml.sax.ext.DefaultHandler2;
 /** One pass over XML that enforces the limits and copies only the elements that some paths need. */
 final class XmlExcerpt extends DefaultHandler2 {
 
-    /** The parser keeps each distinct name, even those of skipped elements. */
+    /** The most distinct names in a body, because the XML parser keeps each one, even those of skipped elements. */
     private static final int MAX_NAMES = 100_000;
 
     private final List<XmlPath> paths;
@@ -34,12 +34,12 @@ final class XmlExcerpt extends DefaultHandler2 {
     private long tokens;
     private long keptTokens;
 
-    /** Only counts. */
+    /** Creates a pass that only counts tokens, and copies nothing. */
     XmlExcerpt(List<XmlPath> paths, Limits limits) {
         this(paths, limits, null, UnaryOperator.identity(), 0);
     }
 
-    /** Copies into the document, with each element's name passed through {@code rename}. */
+    /** Creates a pass that copies into the document, with each element's name passed through {@code rename}. */
     XmlExcerpt(
             List<XmlPath> paths,
             Limits limits,
@@ -115,7 +115,7 @@ final class XmlExcerpt extends DefaultHandler2 {
         countOtherNode();
     }
 
-    /** Null if the excerpt has more than {@code maxCopiedTokens}, and was only counted. */
+    /** Returns the copied excerpt; null if it has more than {@code maxCopiedTokens} and was only counted. */
     @Nullable
     Document document() {
         return document;
@@ -125,7 +125,10 @@ final class XmlExcerpt extends DefaultHandler2 {
         return keptTokens;
     }
 
-    /** In a whole document it is a node, and splits a text in two. */
+    /**
+     * Counts a comment, CDATA section or processing instruction. In a DOM each is a node, and splits a text node in
+     * two.
+     */
     private void countOtherNode() {
         count(2, inTarget());
     }

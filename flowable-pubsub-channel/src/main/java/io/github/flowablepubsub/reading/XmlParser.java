@@ -23,13 +23,16 @@ import org.xml.sax.SAXParseException;
 import org.xml.sax.ext.DefaultHandler2;
 
 /**
- * Parses XML that strangers have written with the JDK's own parser. Flowable 7.2 reads the files and calls the hosts that a message
- * names; without document types XML can name none, nor grow.
+ * Parses untrusted XML with the JDK's own parser. Document types are refused, which rules out external entities and
+ * entity expansion; Flowable 7.2 would read the files and call the hosts that a message names.
  */
 final class XmlParser {
     private static final String NO_DOCTYPE = "http://apache.org/xml/features/disallow-doctype-decl";
 
-    /** Switched off in favour of {@link Limits}; its default differs between JDKs. */
+    /**
+     * The JDK's own depth limit, which is switched off in favour of {@link Limits}, because its default differs between
+     * JDKs.
+     */
     private static final String JDK_MAX_DEPTH = "http://www.oracle.com/xml/jaxp/properties/maxElementDepth";
 
     private static final Pattern DECLARES_UTF_16 = Pattern.compile("(?i)<\\?xml[^>]*encoding\\s*=\\s*[\"']utf-16");
@@ -47,12 +50,14 @@ final class XmlParser {
         this.limits = limits;
     }
 
-    /** A document with the targets of these paths and their ancestors. */
+    /** Returns a document with only the targets of the paths and their ancestors. */
     Document excerpt(List<XmlPath> paths) {
         return copy(paths, UnaryOperator.identity());
     }
 
-    /** The whole document with local element names. The JDK's XPath ignores prefixes on some axes only. */
+    /**
+     * Returns the whole document with local element names, because the JDK's XPath ignores prefixes on some axes only.
+     */
     Document withoutPrefixes() {
         return copy(EVERYTHING, XmlPath::localName);
     }
@@ -70,7 +75,7 @@ final class XmlParser {
 
     private static Document newDocument() {
         Document document = DOM.createDocument(null, null, null);
-        document.setStrictErrorChecking(false); // the parser has checked the names
+        document.setStrictErrorChecking(false); // the SAX parser has already checked the names
         return document;
     }
 
@@ -83,7 +88,7 @@ final class XmlParser {
         }
     }
 
-    /** While elements are converted to JSON, both trees are in memory. */
+    /** Checks that the token limit leaves room to convert elements to JSON, during which both trees are in memory. */
     void checkRoomForJson() {
         limits.checkTreeTokens(2 * documentTokens);
     }
@@ -118,14 +123,17 @@ final class XmlParser {
             factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
             factory.setAttribute(JDK_MAX_DEPTH, "0");
             DocumentBuilder builder = factory.newDocumentBuilder();
-            builder.setErrorHandler(new DefaultHandler2()); // the default one prints
+            builder.setErrorHandler(new DefaultHandler2()); // the default handler prints to stderr
             return builder;
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** .NET declares UTF-16 for text that is then sent as UTF-8. A declaration that is legible in ASCII can't be UTF-16. */
+    /**
+     * Opens the body, as UTF-8 if it has a byte-order mark or wrongly declares UTF-16, as .NET does. A declaration that
+     * is legible in ASCII can't be UTF-16.
+     */
     private InputSource input() {
         int start = ByteOrderMark.length(body);
         int length = body.length - start;

@@ -16,7 +16,10 @@ record XmlPath(List<String> steps) {
     private static final String NAME = "(?:[\\p{L}_][\\p{L}\\p{N}_.-]*+:)?[\\p{L}_][\\p{L}\\p{N}_.-]*+";
     private static final Pattern SIMPLE = Pattern.compile("(?:/(?:\\*|" + NAME + "))++(?:/@" + NAME + ")?");
 
-    /** Null when the expression needs an XPath engine, and with it the whole document. */
+    /**
+     * Parses an XPath of plain child steps; null if the expression needs an XPath engine, and with it the whole
+     * document.
+     */
     static @Nullable XmlPath parse(String expression) {
         if (expression.isEmpty()) {
             return new XmlPath(List.of("*"));
@@ -32,7 +35,7 @@ record XmlPath(List<String> steps) {
                 : new XmlPath(Stream.concat(steps.stream(), Stream.of(name)).toList());
     }
 
-    /** Whether the element with these ancestors is on this path, or within its target. */
+    /** Returns whether an element, given by its names from the root, lies on this path or within its target. */
     boolean needs(List<String> names) {
         for (int i = 0; i < Math.min(names.size(), steps.size()); i++) {
             if (!matches(steps.get(i), names.get(i))) {
@@ -50,7 +53,10 @@ record XmlPath(List<String> steps) {
         return nodes;
     }
 
-    /** The children or attributes of this name. Where some have exactly the step's prefix, only those. */
+    /**
+     * Returns the children or attributes that match a step. If some have exactly the step's prefix, only those are
+     * returned.
+     */
     static List<Node> step(Node parent, String step) {
         boolean attribute = step.startsWith("@");
         String name = attribute ? step.substring(1) : step;
@@ -75,7 +81,7 @@ record XmlPath(List<String> steps) {
         return elements;
     }
 
-    /** Without namespace declarations. */
+    /** Returns an element's attributes, without namespace declarations. */
     static List<Node> attributes(Node element) {
         if (!element.hasAttributes()) {
             return List.of();

@@ -13,7 +13,7 @@ import org.w3c.dom.Text;
 final class XmlValues {
     private XmlValues() {}
 
-    /** The value of the nodes, at least one, that were found at a location. */
+    /** Returns the value of the nodes found at a location; there must be at least one. */
     static Value of(List<Node> nodes, Location location) {
         String where = Objects.requireNonNullElse(location.child(), location.path());
         Value first = of(nodes.get(0), where);
@@ -41,7 +41,10 @@ final class XmlValues {
         return new Value(Kind.ELEMENTS, isOneText(node) ? node.getTextContent() : null, structure);
     }
 
-    /** Text with markup in it is one text. The values of sibling elements are not. */
+    /**
+     * Returns whether an element is one text, perhaps with inline markup, as opposed to sibling elements with separate
+     * values.
+     */
     private static boolean isOneText(Node node) {
         List<Node> children = XmlPath.children(node);
         return children.isEmpty() || hasOwnText(node) || (children.size() == 1 && isOneText(children.get(0)));

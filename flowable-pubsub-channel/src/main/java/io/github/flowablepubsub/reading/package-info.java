@@ -1,6 +1,6 @@
 /**
- * Internal: decodes message bodies and maps their values to event fields. Must not know: channel files, the inbox, the Pub/Sub
- * client, and no type of Jackson 3, which only one of the two Flowable lines has.
+ * Decodes message bodies and maps their values to event fields. It must not depend on channel files, the inbox, the
+ * Pub/Sub client, or Jackson 3, which only Flowable 8 has.
  */
 @NullMarked
 package io.github.flowablepubsub.reading;
