@@ -9,7 +9,10 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** Finds project, endpoints and credentials: in our properties, then in those of Spring Cloud GCP, then among the beans. */
+/**
+ * Finds project, endpoints and credentials: in the plugin's properties, then in those of Spring Cloud GCP, then among
+ * the beans.
+ */
 record AppConnection(PubSubProperties properties, ConfigurableApplicationContext context) {
 
     private static final String GCP = "spring.cloud.gcp.";
@@ -45,7 +48,10 @@ record AppConnection(PubSubProperties properties, ConfigurableApplicationContext
         return configured != null ? configured : firstSet(providedProject(), "GOOGLE_CLOUD_PROJECT");
     }
 
-    /** By reflection, so that no version of Spring Cloud GCP is a dependency. */
+    /**
+     * Returns the project id from Spring Cloud GCP's provider bean, by reflection, so that Spring Cloud GCP is not a
+     * dependency.
+     */
     private @Nullable String providedProject() {
         if (!ClassUtils.isPresent(PROJECT_ID_PROVIDER, context.getClassLoader())) {
             return null;

@@ -27,7 +27,11 @@ record AppCredentials(ConfigurableApplicationContext context) {
     private static final String SPRING_CLOUD_GCP_BEAN = "googleCredentials";
     private static final String DEFAULT_SCOPES = "DEFAULT_SCOPES";
 
-    /** @param provider null for the application default credentials */
+    /**
+     * The application's credentials, and the rule for channels that name none.
+     *
+     * @param provider null for Application Default Credentials
+     */
     record Found(@Nullable CredentialsProvider provider, DefaultCredentials defaults) {
 
         Found(CredentialsProvider provider, String source) {
@@ -55,8 +59,8 @@ record AppCredentials(ConfigurableApplicationContext context) {
         if (beans.containsKey(SPRING_CLOUD_GCP_BEAN)) {
             return bean(SPRING_CLOUD_GCP_BEAN);
         }
-        // Spring Cloud GCP makes no bean of these when the app has a CredentialsProvider, even one for a single
-        // channel.
+        // Read these properties here: Spring Cloud GCP makes no bean of them if the application has any
+        // CredentialsProvider, even one for a single channel.
         String general = "spring.cloud.gcp.credentials";
         return new Found(key(general), new DefaultCredentials(general, beans));
     }
@@ -65,7 +69,7 @@ record AppCredentials(ConfigurableApplicationContext context) {
         try {
             return context.getBeanFactory().getMergedBeanDefinition(name).isPrimary();
         } catch (NoSuchBeanDefinitionException e) {
-            return false; // registered as an instance
+            return false; // registered as an instance, without a bean definition
         }
     }
 
@@ -81,7 +85,10 @@ record AppCredentials(ConfigurableApplicationContext context) {
                 + ", but no bean of type CredentialsProvider or com.google.auth.Credentials has that name");
     }
 
-    /** Read when a channel connects, so that an unused key does not stop the app. */
+    /**
+     * Returns a provider of the key configured under the prefix; null if none is. The key is read only when a channel
+     * connects, so that an unused one can't stop the application.
+     */
     private @Nullable CredentialsProvider key(String prefix) {
         String location = context.getEnvironment().getProperty(prefix + ".location", "");
         String encoded = context.getEnvironment().getProperty(prefix + ".encoded-key", "");
@@ -95,7 +102,7 @@ record AppCredentials(ConfigurableApplicationContext context) {
                     : context.getResource(location).getInputStream()) {
                 return GoogleCredentials.fromStream(json).createScoped(scopes);
             } catch (IOException | RuntimeException e) {
-                // Without the cause, which may quote the key.
+                // Leave out the cause, which may quote the key.
                 throw new IOException(
                         "Can't read " + prefix + " (" + e.getClass().getSimpleName()
                                 + "). Set location to a JSON credentials file, such as file:/etc/key.json, or encoded-key to its content in Base64");

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Bulk operations on the messages that match a filter. */
+/** Serves the endpoint's bulk operations on the messages that match a filter. */
 record BulkResource(PubSubInboxService service, DiscardCursors cursors) {
     private static final int DEFAULT_MAX = 1000;
 
-    /** Where a request continues, and how far it goes. */
+    /** The cursor at which a bulk request continues, and the most messages that it processes. */
     record Range(@Nullable Long after, @Nullable Long before, @Nullable Integer max) {}
 
     InboxBulk apply(String action, InboxFilter filter, Range range, String actor, String why) {

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Inbound channels: their state on this node, and pauses. */
+/** Serves the endpoint's routes for inbound channels: their state on this node, pause and resume. */
 record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plugin) {
 
     record Channels(

@@ -26,10 +26,10 @@ final class DiscardCursors {
         }
     }
 
-    /** The id below which a request discards. */
+    /** Returns the row id below which a bulk discard continues. */
     synchronized long before(InboxFilter filter, @Nullable Long before, @Nullable Long after) {
         if (before != null) {
-            // The service takes 0 for no bound.
+            // The service would treat 0 as no bound.
             return Math.max(before, 1);
         }
         if (after == null || after == 0) {

@@ -4,7 +4,10 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Reads {@code flowable.pubsub.enabled} as Spring reads any boolean: {@code off} is false, and {@code flase} stops the start. */
+/**
+ * Reads {@code flowable.pubsub.enabled} as Spring reads any boolean: {@code off} is false, and a typo stops the
+ * startup.
+ */
 final class EnabledCondition implements Condition {
 
     @Override

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the health contributor says of consumers and the inbox table. Everything that is wrong is among its warnings, and gives the
- * status that is set here.
+ * The properties {@code flowable.pubsub.health.*}: which problems of consumers and of the inbox table the health
+ * contributor lists as warnings, and which status each gives.
  *
  * @param consumerStatus health status while a channel can't receive messages; UP for an app whose readiness must
  *     not depend on Pub/Sub
@@ -29,9 +29,9 @@ public record HealthProperties(
     private static final Pattern STATUS = Pattern.compile("[A-Z][A-Z_]*");
 
     /**
-     * Refuses values out of range.
+     * Creates the health properties and validates them.
      *
-     * @throws IllegalArgumentException naming property, value and what is allowed
+     * @throws IllegalArgumentException if a value is out of range; the message names the property and what is allowed
      */
     public HealthProperties {
         requireStatus("consumer-status", consumerStatus);

@@ -16,12 +16,15 @@ record InboxAccess(List<String> readRoles, List<String> writeRoles) {
         return readRoles.isEmpty() || hasAny(login, readRoles) || hasAny(login, writeRoles);
     }
 
-    /** With read roles alone nobody writes: the readers would not be read-only otherwise. */
+    /**
+     * Returns whether the user may make changes. If only read roles are set nobody may, or the readers would not be
+     * read-only.
+     */
     boolean mayWrite(SecurityContext login) {
         return equals(WITHOUT_ROLES) || hasWriteRole(login);
     }
 
-    /** Edit, pause and resume need an explicit role. */
+    /** Returns whether the user has one of the write roles, which edit, pause and resume always require. */
     boolean hasWriteRole(SecurityContext login) {
         return hasAny(login, writeRoles);
     }

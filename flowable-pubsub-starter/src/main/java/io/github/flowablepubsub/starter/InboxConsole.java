@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
 
-/** The page that shows the inbox in a browser. It is a few files, and talks to {@link InboxEndpoint} as any client does. */
+/** Serves the static files of the browser console, which calls {@link InboxEndpoint} like any other client. */
 final class InboxConsole {
 
     private static final Map<String, String> FILES = Map.of("console", "text/html", "console.css", "text/css");
@@ -18,7 +18,7 @@ final class InboxConsole {
 
     private InboxConsole() {}
 
-    /** Reads a file of the page; null when it has none with this name. */
+    /** Returns the console's file with the given name; null if there is none. */
     static @Nullable WebEndpointResponse<Object> file(String name) {
         String type = SCRIPT.matcher(name).matches() ? "text/javascript" : FILES.get(name);
         if (type == null) {

@@ -23,13 +23,14 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
 
 /**
- * {@code PubSubInboxService} over HTTP, as far as the app exposes it. This class only routes to the resources: Actuator needs one bean per
- * endpoint, and one method parameter per request parameter. Whoever is logged in is the actor of what is done;
- * without a login the request has to name one. Spring's own annotation for parameters that may be left out, as Spring Boot 3
- * knows no other.
+ * The Actuator endpoint that offers {@code PubSubInboxService} over HTTP. This class only routes to the resources,
+ * because Actuator needs one bean per endpoint, and one method parameter per request parameter.
+ *
+ * <p>The logged-in user is the actor of a change; without a login the request must name one. Optional parameters use
+ * Spring's own {@code Nullable}, because Spring Boot 3 recognises no other.
  */
 @WebEndpoint(id = InboxEndpoint.ID)
-@SuppressWarnings("deprecation") // of the annotation, in Spring 7
+@SuppressWarnings("deprecation") // Spring 7 deprecates its Nullable annotation
 @Internal
 public class InboxEndpoint {
 
@@ -48,8 +49,9 @@ public class InboxEndpoint {
     private final SessionResource session;
 
     /**
-     * @param service of this app
-     * @param plugin knows how the channels are
+     * Creates an endpoint without read or write roles.
+     *
+     * @param plugin provides the state of the channels
      * @param showPayload whether bodies, and errors that may quote them, are shown
      */
     public InboxEndpoint(PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload) {
@@ -70,12 +72,12 @@ public class InboxEndpoint {
     }
 
     /**
-     * A page of messages; with {@code more}, and if there are, as {@code nextPage} the parameters of the next page.
+     * Returns a page of messages. If {@code more} is true, {@code nextPage} holds the parameters of the next page.
      *
-     * @param state one or several with commas between; default: those that are not finished
-     * @param after {@code next} of the page before
+     * @param state one or more states, separated by commas; by default the unfinished ones
+     * @param after {@code next} of the previous page
      * @param limit 1 to 1000, default 100
-     * @param newest the newest first; default the oldest
+     * @param newest true for newest first; the default is oldest first
      */
     @ReadOperation
     public Map<String, Object> find(
@@ -124,10 +126,11 @@ public class InboxEndpoint {
     }
 
     /**
-     * One message with its explanation, and its body if bodies are shown; or something about all of them.
+     * Returns one message with its explanation, an overview, or a file of the console.
      *
-     * @param what id of the row; {@code groups} for counts by channel, state and reason; {@code day} for those of the last day by
-     *     hour; {@code channels} for how this node's channels are; {@code console} for a page that shows it all
+     * @param what a row id; {@code groups} for counts by channel, state and reason; {@code day} for the last day's
+     *     counts by hour; {@code channels} for this node's channels; {@code session} for the user's permissions;
+     *     {@code console} for the page
      */
     @ReadOperation
     public WebEndpointResponse<Object> look(SecurityContext login, @Selector String what) {
@@ -145,7 +148,7 @@ public class InboxEndpoint {
     }
 
     /**
-     * Orders, instances, sends and the audit trail.
+     * Returns a timeline, waiting instances, a diagram, unsent events or the audit trail.
      *
      * @param q the search text, or the id of the row or instance
      * @param before {@code next} of the audit trail's previous page
@@ -234,15 +237,15 @@ public class InboxEndpoint {
     }
 
     /**
-     * Does the same to many messages. Retries the oldest first, and discards the newest first.
+     * Retries or discards the messages that match a filter. Retries the oldest first, and discards the newest first.
      *
-     * @param channel has to be given; {@code *} for all
+     * @param channel required; {@code *} for all
      * @param action {@code retry} or {@code discard}
-     * @param after the {@code next} of the last answer, to go on with a retry
-     * @param before the same for a discard
-     * @param max go through no more than so many; default 1000
-     * @param why of a discard
-     * @param actor who does it, unless somebody is logged in
+     * @param after {@code next} of the previous response, to continue a retry
+     * @param before {@code next} of the previous response, to continue a discard
+     * @param max the most messages to process; default 1000
+     * @param why the reason; required for a discard
+     * @param actor the operator's name; used only without a login
      */
     @WriteOperation
     public Map<String, Object> many(
@@ -269,17 +272,16 @@ public class InboxEndpoint {
     }
 
     /**
-     * Does something to one message: as it was seen, as far as state, attempts and nextAttempt say how that was, else as it is.
+     * Changes one message, provided that it still has the state, attempts and next attempt that the request gives.
+     * Those that are left out are not compared.
      *
-     * @param id of the row
+     * @param id id of the row
      * @param action {@code retry}, {@code discard}, {@code park} or {@code deliver}
-     * @param state as it was seen
-     * @param attempts as they were seen
-     * @param nextAttempt as it was seen: tells one that was tried again and has failed in the same way
-     * @param why of a discard, or of parking
-     * @param receiver of {@code deliver}: id of its execution or process instance
-     * @param actor who does it, unless somebody is logged in
-     * @return with status 409 when it was not done
+     * @param nextAttempt as the client saw it; reveals a message that was retried and has failed in the same way
+     * @param why the reason; required to discard or park
+     * @param receiver for {@code deliver}, the id of the execution or process instance
+     * @param actor the operator's name; used only without a login
+     * @return status 409 if the change was not made
      */
     @WriteOperation
     public WebEndpointResponse<Object> one(
@@ -312,7 +314,9 @@ public class InboxEndpoint {
         return user == null ? given(actor) : user;
     }
 
-    /** The service refuses what is blank, in words. */
+    /**
+     * Turns a missing parameter into an empty text, which the service refuses with an explanation where it is required.
+     */
     private static String given(@Nullable String value) {
         return value == null ? "" : value;
     }

@@ -15,13 +15,16 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Actuator endpoint {@code pubsubinbox}, where the actuator is there. Not exposed unless the app says so. */
+/**
+ * Auto-configures the Actuator endpoint {@code pubsubinbox} and its console, if Actuator is on the class path. The
+ * endpoint is reachable only if the application exposes it.
+ */
 @AutoConfiguration(after = PubSubAutoConfiguration.class)
 @ConditionalOnClass(Endpoint.class)
 @ConditionalOnBean(PubSubInboxService.class)
 public class InboxEndpointAutoConfiguration {
 
-    /** Replace it to show other things. */
+    /** Creates the endpoint, unless the application defines its own bean of that type. */
     @Bean
     @ConditionalOnMissingBean
     InboxEndpoint pubSubInboxEndpoint(

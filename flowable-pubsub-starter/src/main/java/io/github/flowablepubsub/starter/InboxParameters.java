@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parameters of the endpoint, refused in words.
+ * Parses the endpoint's parameters, and refuses invalid ones with an explanation.
  *
  * @param showPayload whether errors that may quote bodies are shown, and so may be searched
  */
@@ -25,7 +25,10 @@ record InboxParameters(boolean showPayload) {
     private static final Duration MAX_AGE = Duration.ofDays(36_500);
     private static final int MAX_MANY = 10_000;
 
-    /** How many messages a request may go through: it holds a thread so long. */
+    /**
+     * Returns the most messages that a bulk request may process. It is capped, because the request holds a thread
+     * meanwhile.
+     */
     static int max(@Nullable Integer max, int otherwise) {
         int many = Objects.requireNonNullElse(max, otherwise);
         if (many < 1 || many > MAX_MANY) {
@@ -82,7 +85,7 @@ record InboxParameters(boolean showPayload) {
         }
     }
 
-    /** As it was seen, or as it is now. */
+    /** Returns the version of the row that the client saw, taking any value that it left out from the current row. */
     static Seen seen(
             InboxMessage now, @Nullable String state, @Nullable Integer attempts, @Nullable String nextAttempt) {
         return new Seen(

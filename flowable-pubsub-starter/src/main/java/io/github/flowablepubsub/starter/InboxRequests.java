@@ -15,17 +15,17 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Answers requests to {@link InboxEndpoint} that can't be done with 400 and why. That is also one with a parameter that the
- * operation does not have: Spring would leave it out, and with it the filter that was meant. Whoever is not logged in, or lacks a role, gets 403.
+ * Guards requests to {@link InboxEndpoint}: a missing login or role gets 403, and an invalid request gets 400 with the
+ * reason. An unknown parameter is invalid, because Spring would silently drop it, and with it the intended filter.
  *
  * @param requireLogin whether a login is needed
  */
 record InboxRequests(boolean requireLogin, InboxAccess access) implements OperationInvokerAdvisor {
 
-    /** Spring Security adds it to the address after a login by form. */
+    /** A parameter to ignore: Spring Security appends it to the URL after a form login. */
     private static final String AFTER_LOGIN = "continue";
 
-    /** With WebFlux an anonymous user comes as a principal, too. */
+    /** Returns whether nobody is logged in. WebFlux represents an anonymous user by a principal too. */
     private static boolean isNobody(@Nullable Principal principal) {
         return principal == null || principal.getClass().getSimpleName().startsWith("Anonymous");
     }

@@ -67,7 +67,9 @@ record InboxViews(boolean showPayload) {
 
     record Bulk(int done, int others, List<Result> examples, boolean stalled, @Nullable Long next) {}
 
-    /** The parameters of the request, apart from {@code after}, are repeated for the next page. */
+    /**
+     * Builds the response for a page. Its {@code nextPage} repeats the request's parameters with the new {@code after}.
+     */
     Page page(InboxPage page, Map<String, Object> asked) {
         Map<String, Object> nextPage = null;
         if (page.next() != null) {
@@ -78,7 +80,7 @@ record InboxViews(boolean showPayload) {
                 page.messages().stream().map(this::message).toList(), page.next() != null, page.next(), nextPage);
     }
 
-    /** Names and values by turns, without those that are null. */
+    /** Builds a map from alternating names and values, leaving out null values. */
     static Map<String, Object> given(@Nullable Object... namesAndValues) {
         Map<String, Object> given = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

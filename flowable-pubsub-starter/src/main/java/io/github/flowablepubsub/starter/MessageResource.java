@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Single messages: their details, and edits. */
+/** Serves the endpoint's routes for single messages: their details, and edits. */
 record MessageResource(PubSubInboxService service, InboxViews views) {
 
     record Details(
@@ -48,7 +48,7 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         }
     }
 
-    /** What a request replaces. A part that it leaves out stays as it is. */
+    /** The body and attributes in an edit request. A part that is left out stays as it is. */
     record Edit(@Nullable String payload, boolean payloadIsBase64, @Nullable String attributes) {
         byte[] body(InboxContent current) {
             if (payload == null) {

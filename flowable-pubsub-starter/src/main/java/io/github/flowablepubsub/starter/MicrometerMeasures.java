@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers as Micrometer's counters, timers and gauges. Tags are keys of channels and reasons, of which an app has few: never a key
- * of a message or a tenant. Thread safe.
+ * Records the plugin's measurements as Micrometer counters, timers and gauges. To keep cardinality low, tags are only
+ * channel keys and reasons, never a message's key or tenant. Thread safe.
  */
 final class MicrometerMeasures implements Measures {
 
@@ -94,7 +94,7 @@ final class MicrometerMeasures implements Measures {
         registry.counter(MESSAGES + what, of(message.channel(), reason)).increment();
     }
 
-    /** All that a channel may count from now on is there with zero, so that the first one is an increase. */
+    /** Registers a channel's gauge, and its counters at zero, so that the first count shows as an increase. */
     @Override
     public void consumes(ChannelId channel, BooleanSupplier up) {
         received(channel, 0, 0);
@@ -144,7 +144,10 @@ final class MicrometerMeasures implements Measures {
         }
     }
 
-    /** Not as {@code Tags}: Micrometer 1.16 has methods for these that 1.15 lacks, and one binary serves both. */
+    /**
+     * Returns a channel's tags as {@code Iterable}, not {@code Tags}: Micrometer 1.16 has overloads for {@code Tags}
+     * that 1.15 lacks, and one binary serves both.
+     */
     private static Iterable<Tag> of(ChannelId channel) {
         return Tags.of("channel", channel.key());
     }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The correlation of a message as an observation, whose parent is what the publisher's tracing has put into the attributes:
- * {@code traceparent} and the like, also with the prefix that Google's client library gives them.
+ * Traces deliveries and publishing as Micrometer observations. A delivery's parent is the trace context in the
+ * message's attributes, such as {@code traceparent}, with or without the prefix that Google's client library adds.
  */
 final class ObservationTracing implements Tracing {
 
@@ -22,7 +22,10 @@ final class ObservationTracing implements Tracing {
 
     private static final String GOOGLE = "googclient_";
 
-    /** What a process says may quote the message, and spans are for all to read: only what kind of failure it was. */
+    /**
+     * Stands in for a failure in a span, with only its class name, because its message may quote the body and spans are
+     * widely readable.
+     */
     private static final class FailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

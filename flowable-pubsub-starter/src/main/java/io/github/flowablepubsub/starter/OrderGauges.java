@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gauges for overdue instances, unsent events and paused channels; from local state. */
+/** Gauges for overdue instances, unsent events and paused channels, read from this node's cached state. */
 final class OrderGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Diagrams, sends and the audit trail. */
+/** Serves the endpoint's diagrams, audit trail and retries of sends. */
 record OrderResource(PubSubInboxService service) {
 
     record DiagramResponse(@Nullable Diagram diagram) {}

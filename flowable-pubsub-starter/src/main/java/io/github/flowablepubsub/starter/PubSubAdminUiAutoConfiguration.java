@@ -19,9 +19,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.web.filter.UrlHandlerFilter;
 
 /**
- * Lets Flowable's Admin UI 6.8 list jobs, parked messages among them: it asks Flowable's process REST API for {@code
- * management/jobs/} and the like, and Spring 6 and later answer paths with a trailing slash with an error. Takes part only
- * where an app has that API, and changes no other path.
+ * Auto-configures a filter that lets Flowable's Admin UI 6.8 list jobs, including parked messages. The Admin UI
+ * requests paths such as {@code management/jobs/}, and Spring 6 and later reject the trailing slash. Applies only if
+ * the application has Flowable's process REST API, and changes no other path.
  */
 @AutoConfiguration(
         after = PubSubAutoConfiguration.class,
@@ -37,10 +37,13 @@ import org.springframework.web.filter.UrlHandlerFilter;
         matchIfMissing = true)
 public class PubSubAdminUiAutoConfiguration {
 
-    /** Flowable's bean for the servlet of its process REST API. */
+    /** The name of Flowable's bean for the servlet of its process REST API. */
     static final String PROCESS_API = "processService";
 
-    /** An app may have a bean of that name that is something else. */
+    /**
+     * Matches if Flowable's process API servlet is registered. Checks the type too, because an application may use the
+     * bean name for something else.
+     */
     static final class OnProcessApi implements ConfigurationCondition {
 
         @Override
@@ -57,13 +60,15 @@ public class PubSubAdminUiAutoConfiguration {
         }
     }
 
-    /** Just before Spring Security's filter chain, which so sees the path that is served. */
+    /**
+     * The filter order just before Spring Security's chain, so that security checks the path that is actually served.
+     */
     private static final int BEFORE_SECURITY = -101;
 
     /**
-     * Serves {@code <process API>/x/} as {@code <process API>/x}, without a redirect. Which paths are the API's, the servlet
-     * container decides by the mapping of Flowable's servlet ({@code flowable.process.servlet.path}): the handler's own
-     * patterns would have to know the context path, too.
+     * Serves {@code <process API>/x/} as {@code <process API>/x}, without a redirect. The filter takes the URL mapping
+     * of Flowable's servlet ({@code flowable.process.servlet.path}), because the handler's own patterns would have to
+     * include the context path.
      */
     @Bean
     @ConditionalOnMissingBean(name = "pubSubTrailingSlashFilter")

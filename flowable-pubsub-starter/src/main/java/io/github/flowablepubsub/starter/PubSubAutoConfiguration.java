@@ -34,8 +34,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Adds the channel type {@code pubsub} to the app's process engine. Uses Spring Cloud GCP's credentials and properties
- * where they are.
+ * Auto-configures the channel type {@code pubsub} for the application's process engine, and provides the
+ * {@link PubSubInboxService} bean. Uses Spring Cloud GCP's credentials and properties if they are present.
+ *
+ * <p>Beans of type {@link InboxListener}, {@link StoreHook}, {@link ArchiveHook}, {@link FailureClassifier},
+ * {@link Measures} and {@link Tracing} are picked up. The plugin starts and stops with the application context.
  */
 @AutoConfiguration(
         beforeName = {
@@ -50,7 +53,7 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties(PubSubProperties.class)
 public class PubSubAutoConfiguration {
 
-    /** The plugin; replace it to set what properties can't. */
+    /** Creates the plugin's configurator. Define your own bean to set what the properties can't. */
     @Bean
     @ConditionalOnMissingBean
     PubSubEngineConfigurator pubSubEngineConfigurator(
@@ -67,7 +70,7 @@ public class PubSubAutoConfiguration {
             ApplicationEventPublisher applicationEvents) {
         PubSubSettings settings = properties.toSettings();
         new AppConnection(properties, context).applyTo(settings, localMode.getIfAvailable());
-        // Only a number that the application has set is fixed.
+        // Fix the number of threads only if the application sets it; by default the relay is elastic.
         Binder.get(environment)
                 .bind("flowable.pubsub.relay.threads", Integer.class)
                 .ifBound(settings::setRelayThreads);
@@ -82,7 +85,10 @@ public class PubSubAutoConfiguration {
                 .setTracing(tracing.getIfUnique(() -> Tracing.NONE)));
     }
 
-    /** The embedded server. The plugin depends on it, so that it is closed after the engine. */
+    /**
+     * Starts the embedded server. The configurator is registered as its dependent, so that the server is closed after
+     * the engine.
+     */
     @Bean
     @ConditionalOnProperty(name = "flowable.pubsub.embedded.enabled", havingValue = "true")
     LocalMode pubSubLocalMode(PubSubProperties properties, ConfigurableApplicationContext context) {
@@ -101,7 +107,7 @@ public class PubSubAutoConfiguration {
         return engine -> engine.addConfigurator(configurator);
     }
 
-    /** Hooks the plugin into the app engine, which owns schema and event registry where it is there. */
+    /** Hooks the plugin into the app engine, which, if present, owns the schema and the event registry. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(SpringAppEngineConfiguration.class)
     static class AppEngine {
@@ -113,20 +119,20 @@ public class PubSubAutoConfiguration {
         }
     }
 
-    /** What operators do with messages. */
+    /** Provides the service with which operators query and repair messages. */
     @Bean
     @ConditionalOnMissingBean
     PubSubInboxService pubSubInboxService(PubSubEngineConfigurator configurator, ProcessEngine engine) {
         return configurator.runtime().inbox();
     }
 
-    /** Starts and stops with the application context. */
+    /** Starts and stops the plugin with the application context. */
     @Bean
     PubSubLifecycle pubSubLifecycle(PubSubEngineConfigurator configurator, ProcessEngine engine) {
         return new PubSubLifecycle(configurator, engine);
     }
 
-    /** The first that has an opinion. */
+    /** Combines classifiers into one that returns the first non-null result. */
     private static FailureClassifier first(List<FailureClassifier> classifiers) {
         return failure -> {
             for (FailureClassifier classifier : classifiers) {

@@ -12,9 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Where {@link PubSubAutoConfiguration} does not apply, as with {@code flowable.pubsub.enabled=false}: the engine still knows the
- * channel type, as it starts with all channels that were ever deployed. Without this configuration the service loader would add the
- * plugin with default settings.
+ * Switches the plugin off where {@link PubSubAutoConfiguration} does not apply, as with
+ * {@code flowable.pubsub.enabled=false}. The engine still knows the channel type, because it loads all deployed
+ * channels at startup. Without this configuration the service loader would add the plugin with default settings.
  */
 @AutoConfiguration(
         after = PubSubAutoConfiguration.class,
@@ -31,7 +31,7 @@ public class PubSubDisabledAutoConfiguration {
         return engine -> engine.addConfigurator(PubSubEngineConfigurator.disabled());
     }
 
-    /** The app engine, where it is there, asks the service loader as well. */
+    /** Disables the plugin in the app engine too, which also consults the service loader. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(SpringAppEngineConfiguration.class)
     static class AppEngine {

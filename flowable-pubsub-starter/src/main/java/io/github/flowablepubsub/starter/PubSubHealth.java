@@ -19,16 +19,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health as both generations of Spring Boot's API report it; from local state. It waits briefly for fresh table figures.
+ * Builds the health report for Spring Boot 3 and 4 from this node's state. It waits briefly for fresh table statistics.
  */
 final class PubSubHealth {
 
-    /** From worst to best; what an app calls otherwise is between. */
+    /** The statuses that outrank all others, worst first. An application's own status ranks between these and UP. */
     private static final List<String> WORST = List.of("DOWN", "OUT_OF_SERVICE");
 
     private static final String UP = "UP";
 
-    /** Below the default timeout of a Kubernetes probe. */
+    /** How long a health check waits for table statistics: below the default timeout of a Kubernetes probe. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
@@ -38,7 +38,9 @@ final class PubSubHealth {
     private final @Nullable String consoleUrl;
 
     /**
-     * @param consoleUrl where to look at messages; null when it is not known
+     * Creates the report builder.
+     *
+     * @param consoleUrl address of the console; null if it is not known
      */
     PubSubHealth(PubSubRuntime runtime, HealthProperties settings, @Nullable String consoleUrl) {
         this.runtime = runtime;
@@ -47,9 +49,9 @@ final class PubSubHealth {
     }
 
     /**
-     * What to report.
+     * A health status with its details.
      *
-     * @param status a status code of Spring Boot's, or the app's own
+     * @param status a status code of Spring Boot, or the application's own
      */
     record Report(String status, Map<String, Object> details) {}
 
@@ -75,7 +77,7 @@ final class PubSubHealth {
         return new Report(worst(statuses), details);
     }
 
-    /** Down when the plugin does not run, or the relay's threads died. */
+    /** Returns false if the plugin is not running, or the relay's threads have died. */
     private boolean isUp() {
         return runtime.isRunning() && runtime.isRelayRunning();
     }
@@ -87,7 +89,7 @@ final class PubSubHealth {
                 .orElse(UP));
     }
 
-    /** What is beyond its limit, each with the status that it gives. */
+    /** Returns the warnings about consumers, the relay and the table, each with the health status that it causes. */
     private Map<String, String> warnings(Snapshot table) {
         Map<String, String> warnings = new LinkedHashMap<>();
         for (ConsumerStatus consumer : runtime.consumers()) {
@@ -149,7 +151,10 @@ final class PubSubHealth {
         return warnings;
     }
 
-    /** No restart fixes these, so they leave the status as it is. */
+    /**
+     * Returns the warnings about overdue instances, failed sends and pauses. A restart fixes none of them, so they do
+     * not affect the status.
+     */
     private List<String> orderWarnings(InstanceStatus instances) {
         List<String> warnings = new ArrayList<>();
         instances.overdue().forEach((channel, overdue) -> {

@@ -8,12 +8,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Health contributor {@code flowablePubSub}, for whichever generation of the API is there. */
+/** Auto-configures the health contributor {@code flowablePubSub}, for the health API of Spring Boot 3 or 4. */
 @AutoConfiguration(after = PubSubAutoConfiguration.class)
 @ConditionalOnBean({PubSubEngineConfigurator.class, PubSubProperties.class})
 public class PubSubHealthAutoConfiguration {
 
-    /** Spring Boot 4. */
+    /** Registers the health indicator with the API of Spring Boot 4. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     static class Boot4 {
@@ -35,7 +35,7 @@ public class PubSubHealthAutoConfiguration {
         }
     }
 
-    /** Spring Boot 3. */
+    /** Registers the health indicator with the API of Spring Boot 3. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
     static class Boot3 {

@@ -4,14 +4,18 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import org.flowable.engine.ProcessEngine;
 import org.springframework.context.SmartLifecycle;
 
-/** Starts last and stops first: consumers run only while the engine and everything that processes use is there. */
+/**
+ * Starts the plugin last and stops it first, so that consumers run only while the engine and the beans that processes
+ * use are available.
+ */
 final class PubSubLifecycle implements SmartLifecycle {
 
     private final PubSubEngineConfigurator configurator;
 
     /**
-     * @param configurator holds the plugin
-     * @param engine only to be created before
+     * Creates the lifecycle bean.
+     *
+     * @param engine unused; injected so that Spring creates the engine first
      */
     PubSubLifecycle(PubSubEngineConfigurator configurator, @SuppressWarnings("unused") ProcessEngine engine) {
         this.configurator = configurator;

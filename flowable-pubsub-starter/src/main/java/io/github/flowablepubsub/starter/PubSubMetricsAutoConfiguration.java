@@ -10,7 +10,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Metrics, where Micrometer and a registry are there: the names are those of Spring Boot 4, then of 3. */
+/**
+ * Auto-configures the metrics {@code flowable.pubsub.*} if the application has a Micrometer {@code MeterRegistry}. Runs
+ * after the metrics auto-configuration of Spring Boot 3 or 4.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
@@ -22,14 +25,14 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(MeterRegistry.class)
 public class PubSubMetricsAutoConfiguration {
 
-    /** Replace it to measure in another way. */
+    /** Records measurements with Micrometer, unless the application defines its own {@link Measures} bean. */
     @Bean
     @ConditionalOnMissingBean(Measures.class)
     Measures pubSubMeasures(MeterRegistry registry) {
         return new MicrometerMeasures(registry);
     }
 
-    /** How table and relay are, where the plugin is there. */
+    /** Registers the gauges of the inbox table and the relay, if the plugin is enabled. */
     @Bean
     TableGauges pubSubTableGauges(MeterRegistry registry, ObjectProvider<PubSubEngineConfigurator> plugin) {
         return new TableGauges(registry, plugin);

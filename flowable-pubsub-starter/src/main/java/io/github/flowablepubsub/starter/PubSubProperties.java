@@ -13,7 +13,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Settings of the Pub/Sub channel.
+ * The application properties {@code flowable.pubsub.*}. An unknown property under that prefix stops the application's
+ * startup.
  *
  * @param enabled false switches the plugin off: the channel type "pubsub" is known, and nothing is consumed
  *     or delivered
@@ -55,11 +56,13 @@ public record PubSubProperties(
         @DefaultValue Embedded embedded,
         @DefaultValue AutoCreate autoCreate) {
 
-    /** The constructor that Spring Boot binds. */
+    /** Creates the properties from all values. Spring Boot binds through this constructor. */
     @ConstructorBinding
     public PubSubProperties {}
 
-    /** With the defaults of the other properties. */
+    /**
+     * Creates the properties with the default memory limit and credentials, and without local mode or auto-creation.
+     */
     public PubSubProperties(
             boolean enabled,
             @Nullable String projectId,
@@ -92,7 +95,9 @@ public record PubSubProperties(
                 new AutoCreate(false, Map.of()));
     }
 
-    /** What of it the plugin needs. */
+    /**
+     * Converts these properties to the plugin's settings, except for the connection and the number of relay threads.
+     */
     PubSubSettings toSettings() {
         Map<String, String> channelDefaults = new HashMap<>();
         policy.forEach((name, value) -> channelDefaults.put("policy." + name, value));
@@ -118,7 +123,7 @@ public record PubSubProperties(
     }
 
     /**
-     * Storing on this node.
+     * The properties {@code flowable.pubsub.subscriber.*}: how this node receives and stores messages.
      *
      * @param enabled whether this node consumes subscriptions; false for a node that only relays
      * @param databasePatience how long received messages stay outstanding while the database is unavailable, before they are
@@ -132,7 +137,7 @@ public record PubSubProperties(
             @DefaultValue("10m") Duration maxSilence) {}
 
     /**
-     * Relaying on this node.
+     * The properties {@code flowable.pubsub.relay.*}: how this node delivers stored messages.
      *
      * @param enabled whether this node correlates messages; false for a node that only stores
      * @param threads messages delivered at the same time, each with a database connection; 1 to 256. If it is not set, the relay
@@ -148,16 +153,18 @@ public record PubSubProperties(
             @DefaultValue("1m") Duration stuckAfter,
             @DefaultValue("0s") Duration deliveryTimeout) {
 
+        /** Creates the relay properties from all values. Spring Boot binds through this constructor. */
         @ConstructorBinding
         public Relay {}
 
+        /** Creates relay properties that report a delivery as stuck after one minute, and never interrupt it. */
         public Relay(boolean enabled, int threads, Duration sweepInterval) {
             this(enabled, threads, sweepInterval, Duration.ofMinutes(1), Duration.ZERO);
         }
     }
 
     /**
-     * Clearing and removing finished rows on this node.
+     * The properties {@code flowable.pubsub.retention.*}: how this node clears and removes finished messages.
      *
      * @param enabled whether this node clears and removes finished rows; some node has to
      * @param interval pause between two rounds; 1 s to 1 day
@@ -168,16 +175,19 @@ public record PubSubProperties(
             @DefaultValue("1m") Duration interval,
             @DefaultValue("365d") Duration audit) {
 
+        /** Creates the retention properties from all values. Spring Boot binds through this constructor. */
         @ConstructorBinding
         public Retention {}
 
+        /** Creates retention properties that keep the audit trail for 365 days. */
         public Retention(boolean enabled, Duration interval) {
             this(enabled, interval, Duration.ofDays(365));
         }
     }
 
     /**
-     * What admin tools show.
+     * The properties {@code flowable.pubsub.admin.*}: what the console, the endpoint and dead-letter jobs show, and to
+     * whom.
      *
      * @param showPayload whether the console, the endpoint and dead-letter jobs show bodies, and errors that may quote them
      * @param requireLogin whether the endpoint pubsubinbox and its page refuse who is not logged in; if not, whoever changes a
@@ -197,16 +207,18 @@ public record PubSubProperties(
             @DefaultValue List<String> readRoles,
             @DefaultValue List<String> writeRoles) {
 
+        /** Creates the admin properties from all values. Spring Boot binds through this constructor. */
         @ConstructorBinding
         public Admin {}
 
+        /** Creates admin properties without read or write roles. */
         public Admin(boolean showPayload, boolean requireLogin, @Nullable String consoleUrl, boolean trailingSlash) {
             this(showPayload, requireLogin, consoleUrl, trailingSlash, List.of(), List.of());
         }
     }
 
     /**
-     * Local mode.
+     * The properties {@code flowable.pubsub.embedded.*}: local mode, with an in-memory Pub/Sub server.
      *
      * @param enabled starts an in-memory Pub/Sub server on loopback and uses it for all channels; needs flowable-pubsub-test
      * @param port its gRPC port; 0 for a free one
@@ -216,7 +228,7 @@ public record PubSubProperties(
             @DefaultValue("false") boolean enabled, @DefaultValue("0") int port, @Nullable Integer httpPort) {}
 
     /**
-     * Creating topics and subscriptions in an emulator.
+     * The properties {@code flowable.pubsub.auto-create.*}: the creation of topics and subscriptions in an emulator.
      *
      * @param enabled whether missing topics and subscriptions of channels are created in the emulator; always in local mode
      * @param topics topic of each created subscription; by default its name without -sub or -subscription

@@ -8,7 +8,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Tracing, where an app has a registry of observations: the names are those of Spring Boot 4, then of 3. */
+/**
+ * Auto-configures the tracing of delivered and published messages if the application has an
+ * {@code ObservationRegistry}. Runs after the observation auto-configuration of Spring Boot 3 or 4.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
@@ -18,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(ObservationRegistry.class)
 public class PubSubTracingAutoConfiguration {
 
-    /** Replace it to trace in another way. */
+    /** Traces with Micrometer observations, unless the application defines its own {@link Tracing} bean. */
     @Bean
     @ConditionalOnMissingBean(Tracing.class)
     Tracing pubSubTracing(ObservationRegistry registry) {

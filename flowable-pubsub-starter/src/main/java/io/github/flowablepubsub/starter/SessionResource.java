@@ -26,7 +26,10 @@ record SessionResource(InboxAccess access, boolean showPayload) {
         return principal == null ? null : principal.getName();
     }
 
-    /** Reflective, because the starter does not depend on Spring Security. */
+    /**
+     * Returns the request's CSRF token, if any. It is read by reflection, because the starter does not depend on Spring
+     * Security.
+     */
     private static @Nullable Csrf csrf() {
         RequestAttributes request = RequestContextHolder.getRequestAttributes();
         Object token = request == null ? null : request.getAttribute(CSRF_TOKEN, RequestAttributes.SCOPE_REQUEST);

@@ -28,12 +28,12 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * How the inbox table stands, as gauges: asked for when somebody scrapes, see {@link TableState}. Each is there with zero for
- * every channel that is deployed, and for one that is not as long as it has parked rows.
+ * Gauges for the inbox table, which a scrape refreshes through {@link TableState}. Every deployed channel has its
+ * gauges, even at zero; an undeployed one keeps them while it has parked rows.
  */
 final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, ApplicationContextAware {
 
-    /** How long a scrape waits for the table, once, when nobody has asked for a while. */
+    /** How long a scrape waits, once, for the refresh of stale table statistics. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private static final List<MessageState> STATES =
@@ -55,7 +55,10 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         own = context;
     }
 
-    /** The engine is built, and its channels are known. A child context tells of itself, too, and maybe before that. */
+    /**
+     * Registers the gauges once the engine and its channels are ready. Refresh events of child contexts, which may come
+     * earlier, are ignored.
+     */
     @Override
     public synchronized void onApplicationEvent(ContextRefreshedEvent event) {
         PubSubEngineConfigurator configurator = event.getApplicationContext() == own ? plugin.getIfAvailable() : null;
@@ -141,7 +144,10 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         return age.toMillis() / 1000d;
     }
 
-    /** See {@link MicrometerMeasures}. */
+    /**
+     * Returns tags as {@code Iterable}, because Micrometer 1.15 lacks the {@code Tags} overloads of 1.16, and one
+     * binary serves both.
+     */
     private static Iterable<Tag> tags(String... keysAndValues) {
         return Tags.of(keysAndValues);
     }

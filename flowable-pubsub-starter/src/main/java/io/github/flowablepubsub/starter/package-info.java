@@ -1,8 +1,6 @@
 /**
- * Auto-configuration for Spring Boot, nothing else.
- *
- * <p>Comes in: application properties and beans. Goes out: the plugin, hooked into the app's engines, started and stopped
- * with the application context.
+ * Integrates the plugin with Spring Boot: configures it from application properties and beans, hooks it into the
+ * engines, and starts and stops it with the application context.
  */
 @NullMarked
 package io.github.flowablepubsub.starter;
