@@ -20,7 +20,7 @@ final class AckIds {
         }
     }
 
-    /** As the service, tells ids that have expired, which are fine, from ids that it never made. */
+    /** Refuses malformed ack ids, as Pub/Sub does. Expired ids are accepted. */
     static void requireWellFormed(Collection<String> ackIds) {
         for (String ackId : ackIds) {
             if (!ackId.startsWith(PREFIX)) {

@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.server;
 
-/** What became of an ack, or of a changed deadline. */
+/** The result of one ack, or of one change of an ack deadline. */
 enum AckOutcome {
     DONE(""),
-    /** The ack id has expired, was superseded by a later delivery, or was acked before: it will never work. */
+    /** A permanent failure: the ack id has expired, was superseded by a later delivery, or was already acked. */
     INVALID("PERMANENT_FAILURE_INVALID_ACK_ID"),
-    /** An earlier message of its ordering key is not acked yet: it may work later. Exactly-once delivery only. */
+    /** A transient failure with exactly-once delivery: an earlier message of the ordering key is not acked yet. */
     UNORDERED("TRANSIENT_FAILURE_UNORDERED_ACK_ID"),
-    /** It may work later. */
+    /** A transient failure: the server did not apply the ack, and the client may retry. */
     UNAVAILABLE("TRANSIENT_FAILURE_SERVICE_UNAVAILABLE");
 
     private final String failure;
@@ -16,7 +16,7 @@ enum AckOutcome {
         this.failure = failure;
     }
 
-    /** What the service calls the failure; clients tell by the prefix whether to try again. */
+    /** Returns Pub/Sub's name for the failure. Clients decide by its prefix whether to retry. */
     String failure() {
         return failure;
     }

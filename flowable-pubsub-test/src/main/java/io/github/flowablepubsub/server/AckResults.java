@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What became of each ack id of a request. Only with exactly-once delivery is the client told; otherwise acks are best
- * effort, and an ack that came too late is no error.
+ * The result for each ack id of a request. Clients learn it only with exactly-once delivery; otherwise acks are best
+ * effort, and a late ack is no error.
  */
 record AckResults(boolean exactlyOnce, Map<String, AckOutcome> outcomes) {
 
-    /** Throws the error of the service if the client has to know that something failed. */
+    /** Throws Pub/Sub's error if an ack id failed and the subscription has exactly-once delivery. */
     void requireDone() {
         Map<String, String> failures = new LinkedHashMap<>();
         outcomes.forEach((ackId, outcome) -> {

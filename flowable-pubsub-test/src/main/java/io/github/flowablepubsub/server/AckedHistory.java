@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Acked messages: those that the subscription retains, until their time is over, and of the others the last ones, for
- * redelivering them on request. Guarded by the subscription's lock.
+ * The acked messages of a subscription: the retained ones until their retention ends, and the latest of the others, for
+ * redelivery on request. Guarded by the subscription's lock.
  */
 final class AckedHistory {
 
@@ -31,34 +31,36 @@ final class AckedHistory {
         }
     }
 
-    /** Takes out all, in the order of their acks. */
+    /** Removes and returns all acked messages, in the order of their acks. */
     List<Entry> removeAll() {
         return remove(entry -> true);
     }
 
-    /** Takes out the retained ones published then or later, in the order of their acks. */
+    /** Removes and returns the retained messages published at or after the time, in the order of their acks. */
     List<Entry> removeRetainedSince(Timestamp time) {
         return remove(entry -> entry.message().retained() && !entry.message().publishedBefore(time));
     }
 
-    /** Drops those published before. */
+    /** Drops the messages published before the time. */
     void forgetBefore(Timestamp time) {
         var unused = remove(entry -> entry.message().publishedBefore(time));
     }
 
-    /** The earliest publish time, the given one if there is no message. */
+    /**
+     * Returns the earliest publish time of the acked messages, or the given time if that is earlier or there are none.
+     */
     Timestamp oldest(Timestamp ifEmpty) {
         return entries.stream().map(entry -> entry.message().publishTime()).reduce(ifEmpty, Backlog::min);
     }
 
-    /** The subscription does not retain acked messages any more. */
+    /** Marks all acked messages as no longer retained, after the subscription has turned that setting off. */
     void endRetention() {
         entries.forEach(entry -> entry.message().retained(false));
     }
 
     private List<Entry> remove(Predicate<Entry> wanted) {
         List<Entry> removed = new ArrayList<>();
-        // Once around, so that it takes linear time.
+        // Rotate through the deque once, so that removal takes linear time.
         for (int i = entries.size(); i > 0; i--) {
             Entry entry = entries.removeFirst();
             if (wanted.test(entry)) {

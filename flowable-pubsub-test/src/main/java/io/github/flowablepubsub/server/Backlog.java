@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a subscription in their lanes, the leases on them, and what is remembered of the acked ones: the steps
- * that keep these in accord. Guarded by the subscription's lock.
+ * Keeps a subscription's lanes, leases and acked history consistent with each other. Guarded by the subscription's
+ * lock.
  */
 final class Backlog {
 
@@ -45,7 +45,11 @@ final class Backlog {
         unacked++;
     }
 
-    /** @param retain whether the subscription retains acked messages */
+    /**
+     * Acks a message and ends its lease.
+     *
+     * @param retain whether the subscription retains acked messages
+     */
     void ack(Lane lane, QueuedMessage message, boolean retain) {
         endLease(message);
         message.acked(true);
@@ -55,7 +59,7 @@ final class Backlog {
         settle(lane);
     }
 
-    /** Takes out a message for good, without remembering it, if it is pending. */
+    /** Removes a pending message permanently, without adding it to the acked history. */
     void drop(Lane lane, QueuedMessage message) {
         if (lane.remove(message)) {
             unacked--;
@@ -63,7 +67,7 @@ final class Backlog {
         settle(lane);
     }
 
-    /** Makes the message and its successors pending again; returns those whose leases that ended, in order. */
+    /** Makes the message and its successors pending again, and returns the leases that this ended, in order. */
     List<Lease> rewind(Lane lane, QueuedMessage message) {
         List<Lease> ended = new ArrayList<>(1);
         for (QueuedMessage back : lane.rewind(message)) {
@@ -79,13 +83,13 @@ final class Backlog {
         return ended;
     }
 
-    /** Makes all that is delivered of the lane pending again. */
+    /** Makes all delivered messages of the lane pending again, and returns the leases that this ended. */
     List<Lease> rewind(Lane lane) {
         QueuedMessage first = lane.firstDelivered();
         return first == null ? List.of() : rewind(lane, first);
     }
 
-    /** Makes a message that had left its lane pending again, before all others in it. */
+    /** Puts an acked message back at the head of its lane, as pending. */
     void restore(String key, QueuedMessage message) {
         Lane lane = lane(key);
         rewind(lane);
@@ -95,7 +99,7 @@ final class Backlog {
         settle(lane);
     }
 
-    /** To be called whenever a lane has changed. */
+    /** Reschedules a lane, and drops it if it is empty. Call it after every change to a lane. */
     void settle(Lane lane) {
         schedule.place(lane);
         if (lane.isEmpty() && !lane.key().isEmpty()) {
@@ -103,7 +107,10 @@ final class Backlog {
         }
     }
 
-    /** The publish time of the oldest message, acked or not, or the given one if there is none or it is earlier. */
+    /**
+     * Returns the publish time of the oldest message, acked or not, or {@code atMost} if that is earlier or there is
+     * none.
+     */
     Timestamp oldest(Timestamp atMost) {
         Timestamp oldest = atMost;
         for (Lane lane : lanes()) {
@@ -116,7 +123,7 @@ final class Backlog {
         return Timestamps.compare(a, b) < 0 ? a : b;
     }
 
-    /** All lanes that hold a message, in no order. */
+    /** Returns all lanes that hold a message, in no particular order. */
     Set<Lane> lanes() {
         Set<Lane> lanes = new LinkedHashSet<>(keyedLanes.values());
         schedule.addTo(lanes);

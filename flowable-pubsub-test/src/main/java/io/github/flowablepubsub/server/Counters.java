@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.server;
 
-/** What has happened in a subscription. Guarded by its lock. */
+/** The counters of one subscription. Guarded by the subscription's lock. */
 final class Counters {
 
     long deliveries;

@@ -13,7 +13,7 @@ record DeadLetter(Lane lane, QueuedMessage message, String topic, int attempts) 
 
     private static final String PREFIX = "CloudPubSubDeadLetterSource";
 
-    /** What is published to the dead-letter topic: the message with attributes that say where it comes from. */
+    /** Returns the message to publish to the dead-letter topic, with attributes that name its source. */
     PubsubMessage wrapped(String subscription) {
         PubsubMessage original = message.message();
         return original.toBuilder()

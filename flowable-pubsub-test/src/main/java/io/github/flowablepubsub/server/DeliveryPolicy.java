@@ -8,15 +8,15 @@ import com.google.pubsub.v1.RetryPolicy;
 import com.google.pubsub.v1.Subscription;
 
 /**
- * What the settings of a subscription mean for its messages. Immutable; replaced when the settings change.
+ * The delivery settings of a subscription. Immutable; replaced when the settings change.
  *
- * @param deadLetterTopic full name, empty without a dead-letter policy
- * @param maxAttempts after how many delivery attempts a message is dead, 0 without a dead-letter policy
- * @param minBackOff after how many nanoseconds a message is delivered again whose first delivery failed, 0 for at once
- * @param maxBackOff upper bound in nanoseconds when the delay doubles with every further failure
- * @param exactlyOnce whether acks are checked, and the client is told what became of them
+ * @param deadLetterTopic full name; empty without a dead-letter policy
+ * @param maxAttempts delivery attempts after which a message is dead-lettered; 0 without a dead-letter policy
+ * @param minBackOff nanoseconds until the redelivery after a first failure; 0 for at once
+ * @param maxBackOff upper bound in nanoseconds of the delay, which doubles with every further failure
+ * @param exactlyOnce whether acks are checked, and their results reported to the client
  * @param retainAcked whether acked messages stay, to be replayed by a seek
- * @param retention how long messages stay at all
+ * @param retention how long any message is kept
  */
 record DeliveryPolicy(
         String deadLetterTopic,
@@ -39,17 +39,17 @@ record DeliveryPolicy(
                 config.getMessageRetentionDuration());
     }
 
-    /** Messages published before then are gone. */
+    /** Returns the publish time before which messages are no longer retained. */
     Timestamp retainedFrom(Timestamp now) {
         return Timestamps.subtract(now, retention);
     }
 
-    /** Attempts are counted, and shown to clients, only where there is a dead-letter policy. */
+    /** Returns whether delivery attempts are counted and shown to clients, which needs a dead-letter policy. */
     boolean countsAttempts() {
         return maxAttempts > 0;
     }
 
-    /** Nanoseconds until the next delivery after so many failed ones, of which there is at least one. */
+    /** Returns the nanoseconds until the next delivery after the given number of failures, at least one. */
     long backOff(int failures) {
         long delay = minBackOff;
         for (int i = 1; i < failures && delay < maxBackOff; i++) {

@@ -7,7 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
 
-/** The errors of the service. */
+/** Builds the gRPC errors that Pub/Sub returns. */
 final class Errors {
 
     private Errors() {}
@@ -26,7 +26,7 @@ final class Errors {
                 .asRuntimeException();
     }
 
-    /** As the service, tells the clients of exactly-once delivery what became of which ack id. */
+    /** Returns the error with which Pub/Sub reports each failed ack id under exactly-once delivery. */
     static StatusRuntimeException ackIdsFailed(Map<String, String> failures) {
         ErrorInfo details = ErrorInfo.newBuilder()
                 .setReason("EXACTLY_ONCE_ACKID_FAILURE")

@@ -17,14 +17,16 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Publishes to a {@link PubSubServer} over plain HTTP on the loopback address: {@code POST /topics/TOPIC} or {@code POST
- * /projects/PROJECT/topics/TOPIC}. The body is the message, query parameters are its attributes, and the header {@code Ordering-Key} is
- * its ordering key.
+ * An HTTP listener on the loopback address that publishes to a {@link PubSubServer}, for use with {@code curl}.
+ *
+ * <p>It accepts {@code POST /topics/TOPIC} and {@code POST /projects/PROJECT/topics/TOPIC}. The request body is the
+ * message, query parameters are its attributes, and the header {@code Ordering-Key} is its ordering key. Requests from
+ * web pages are refused.
  */
 public final class HttpPublishing implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1";
-    /** Above Pub/Sub's limit, so that a body that is cut off here is refused. */
+    /** Above Pub/Sub's size limit, so that a body that is truncated to this length is still refused. */
     private static final int MAX_BODY_BYTES = 20 * 1024 * 1024;
 
     private final PubSubServer server;
@@ -38,10 +40,10 @@ public final class HttpPublishing implements AutoCloseable {
     }
 
     /**
-     * Starts to listen.
+     * Starts an HTTP listener for the server. The caller must close it.
      *
-     * @param project of topics that are given by their short name
-     * @param port 0 for any free one
+     * @param project the project of topics that are given by their short name
+     * @param port TCP port on 127.0.0.1; 0 for any free one
      * @throws UncheckedIOException if the port is taken
      */
     public static HttpPublishing start(PubSubServer server, String project, int port) {
@@ -57,13 +59,22 @@ public final class HttpPublishing implements AutoCloseable {
         }
     }
 
-    /** Where to post messages for a topic, by its short or full name. */
+    /**
+     * Returns the URL to which messages for a topic are posted.
+     *
+     * @param topic short or full name of the topic
+     */
     public String url(String topic) {
         String path = topic.contains("/") ? topic.replace(project + "/", "") : "topics/" + topic;
         return "http://" + HOST + ":" + http.getAddress().getPort() + "/" + path.replace("%", "%25");
     }
 
-    /** Reports each subscription that is created from now on, with the URL of its topic. */
+    /**
+     * Adds a listener for subscriptions that are created from now on. It runs on the thread that creates the
+     * subscription.
+     *
+     * @param listener gets the subscription's short name and the {@link #url} of its topic
+     */
     public void onSubscription(BiConsumer<String, String> listener) {
         server.registry()
                 .onSubscription(
@@ -126,6 +137,7 @@ public final class HttpPublishing implements AutoCloseable {
         exchange.getResponseBody().write(body);
     }
 
+    /** Stops the HTTP listener at once. The Pub/Sub server keeps running. */
     @Override
     public void close() {
         http.stop(0);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Keeps who may use a topic or subscription. Nothing follows from it: everybody may do everything here. */
+/** Stores the IAM policies of topics and subscriptions, but does not enforce them. */
 final class IamService {
 
     private static final String NAME = "google.iam.v1.IAMPolicy";

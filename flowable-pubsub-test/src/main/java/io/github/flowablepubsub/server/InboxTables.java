@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
 
-/** The plugin's tables through plain JDBC, on a connection outside of the test's transaction. */
+/** Reads and empties the plugin's tables through plain JDBC, on a connection outside the test's transaction. */
 record InboxTables(DataSource database) {
 
     private static final String PREFIX = "FLW_PUBSUB_";
@@ -61,7 +61,7 @@ record InboxTables(DataSource database) {
             }
         } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith("40")) {
-                return false; // lost a deadlock
+                return false; // this statement was the victim of a deadlock
             }
             throw new IllegalStateException("Can't reset the inbox; is this the data source of a running engine?", e);
         }

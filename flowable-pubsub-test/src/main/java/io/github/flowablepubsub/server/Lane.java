@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are delivered in order: those of one ordering key, or a single one without order. Guarded by the
+ * Messages that are delivered in order: those of one ordering key, or a single unordered one. Guarded by the
  * subscription's lock.
  *
- * <p>As the service, it delivers several messages of a key without waiting for acks, to one client at a time, and when
- * one comes back, it and all its successors are delivered again, acked ones included.
+ * <p>Like Pub/Sub, it delivers several messages of a key without waiting for acks, to one client at a time. When one is
+ * nacked or expires, it and all its successors are redelivered, including acked ones.
  */
 final class Lane {
 
@@ -28,7 +28,7 @@ final class Lane {
         this.key = key;
     }
 
-    /** The ordering key, empty for a message without order. */
+    /** Returns the lane's ordering key; empty for an unordered message. */
     String key() {
         return key;
     }
@@ -41,17 +41,17 @@ final class Lane {
         return !pending.isEmpty();
     }
 
-    /** Whether its next message, and so everything after it, waits for its time. */
+    /** Returns whether the lane's next message is in a retry backoff, which also delays all after it. */
     boolean backsOff() {
         return hasPending() && pending.getFirst().backsOff();
     }
 
-    /** When the back-off of the next message ends, {@link System#nanoTime()}; only while it backs off. */
+    /** Returns the {@link System#nanoTime()} at which the next message's backoff ends. Valid only during a backoff. */
     long due() {
         return pending.getFirst().due();
     }
 
-    /** Ends the back-off of the next message if it is due; false if it is not, or does not back off. */
+    /** Ends the backoff of the next message if it is due, and returns whether it did. */
     boolean endBackOff(long now) {
         return backsOff() && due() - now <= 0 && pending.getFirst().endBackOff();
     }
@@ -69,7 +69,7 @@ final class Lane {
         holds--;
     }
 
-    /** Takes out a message for good; false if it is not pending. */
+    /** Removes a pending message permanently; returns false if it is not pending. */
     boolean remove(QueuedMessage message) {
         return pending.remove(message);
     }
@@ -78,7 +78,7 @@ final class Lane {
         pending.addLast(message);
     }
 
-    /** Puts back a message that had left the lane before all others in it. */
+    /** Puts a message that had left the lane back at its head. */
     void restore(QueuedMessage message) {
         pending.addFirst(message);
     }
@@ -87,7 +87,7 @@ final class Lane {
         return hasPending() && (delivered.isEmpty() || holder == null || lessee.continues(holder));
     }
 
-    /** The next message, which is from now on the lessee's; only where it is offered. */
+    /** Hands the next pending message to the lessee. Call it only if {@link #offersTo} is true. */
     QueuedMessage take(Lessee lessee) {
         QueuedMessage message = pending.removeFirst();
         delivered.addLast(message);
@@ -95,7 +95,7 @@ final class Lane {
         return message;
     }
 
-    /** Takes out the messages from the head that are acked and can never come back. */
+    /** Removes and returns the acked messages at the head of the lane, which no nack can cause to be redelivered. */
     List<QueuedMessage> removeFinished() {
         List<QueuedMessage> finished = new ArrayList<>(1);
         while (!delivered.isEmpty() && delivered.getFirst().acked()) {
@@ -130,14 +130,17 @@ final class Lane {
                 .toList();
     }
 
-    /** The earliest publish time, the given one if there is no message. */
+    /** Returns the earliest publish time in the lane, or the given time if that is earlier or the lane is empty. */
     Timestamp oldest(Timestamp ifEmpty) {
         return Stream.concat(delivered.stream(), pending.stream())
                 .map(QueuedMessage::publishTime)
                 .reduce(ifEmpty, Backlog::min);
     }
 
-    /** The first acked message that is still here because an earlier one can come back, and that is retained. */
+    /**
+     * Returns the first retained, acked message that is still in the lane because an earlier one is unacked; null if
+     * there is none.
+     */
     @Nullable
     QueuedMessage firstRetainedAcked() {
         return delivered.stream()
@@ -146,7 +149,7 @@ final class Lane {
                 .orElse(null);
     }
 
-    /** The first message that is delivered and can come back. */
+    /** Returns the oldest delivered message that can still be redelivered; null if there is none. */
     @Nullable
     QueuedMessage firstDelivered() {
         return delivered.peekFirst();

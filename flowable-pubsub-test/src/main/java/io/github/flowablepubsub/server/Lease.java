@@ -3,11 +3,11 @@ package io.github.flowablepubsub.server;
 import com.google.pubsub.v1.ReceivedMessage;
 
 /**
- * One delivery that is neither acked nor given back yet. Replaced when its deadline moves.
+ * One outstanding delivery, neither acked nor nacked yet. Replaced when its deadline changes.
  *
  * @param number unique within the subscription; the ack id is made of it
- * @param attempt the how manieth delivery attempt it is, from 1; 0 where attempts are not counted
- * @param deadline when it expires, {@link System#nanoTime()}
+ * @param attempt number of the delivery attempt, from 1; 0 if attempts are not counted
+ * @param deadline the {@link System#nanoTime()} at which it expires
  */
 record Lease(String ackId, long number, QueuedMessage message, Lane lane, Lessee lessee, int attempt, long deadline) {
 

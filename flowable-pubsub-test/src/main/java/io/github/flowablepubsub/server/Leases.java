@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Leases {
 
     private final Map<String, Lease> byAckId = new HashMap<>();
-    // Differences, not values, of nanoTime may be compared.
+    // Compare nanoTime values by their difference, because they may overflow.
     private final TreeSet<Lease> byDeadline = new TreeSet<>((a, b) -> {
         int order = Long.signum(a.deadline() - b.deadline());
         return order != 0 ? order : Long.compare(a.number(), b.number());
@@ -29,13 +29,15 @@ final class Leases {
         return byAckId.get(ackId);
     }
 
-    /** The number of the lease that has this ack id, beyond all others if there is none. */
+    /**
+     * Returns the number of the lease with the ack id; {@code Long.MAX_VALUE} if there is none, so that it sorts last.
+     */
     long numberOf(String ackId) {
         Lease lease = byAckId.get(ackId);
         return lease == null ? Long.MAX_VALUE : lease.number();
     }
 
-    /** Starts the lease. */
+    /** Starts a lease, and counts it against its lessee's flow control. */
     void add(Lease lease) {
         byAckId.put(lease.ackId(), lease);
         byDeadline.add(lease);
@@ -43,7 +45,7 @@ final class Leases {
         lease.lessee().leased(lease.message().size());
     }
 
-    /** Ends the lease, for whatever reason. */
+    /** Ends a lease, and releases its share of the lessee's flow control. */
     void remove(Lease lease) {
         byAckId.remove(lease.ackId());
         byDeadline.remove(lease);
@@ -51,13 +53,13 @@ final class Leases {
         lease.lessee().released(lease.message().size());
     }
 
-    /** The lease that expires first, if its deadline is over. */
+    /** Returns the lease with the earliest deadline if that has passed; otherwise null. */
     @Nullable
     Lease expired(long now) {
         return byDeadline.isEmpty() || !byDeadline.first().isOver(now) ? null : byDeadline.first();
     }
 
-    /** The lease that expires first. */
+    /** Returns the lease with the earliest deadline; null if there is none. */
     @Nullable
     Lease first() {
         return byDeadline.isEmpty() ? null : byDeadline.first();

@@ -14,9 +14,11 @@ final class Lessee {
     private boolean gone;
 
     /**
-     * @param clientId the client's own id, empty if it has none
-     * @param maxMessages how many messages may be outstanding, not limited if 0 or less
-     * @param maxBytes at how many outstanding bytes it gets no more messages, not limited if 0 or less
+     * Creates a lessee with its flow control limits.
+     *
+     * @param clientId the client's own id; empty if it has none
+     * @param maxMessages the most outstanding messages; unlimited if 0 or less
+     * @param maxBytes outstanding bytes at which it gets no more messages; unlimited if 0 or less
      */
     Lessee(String clientId, long maxMessages, long maxBytes) {
         this.clientId = clientId;
@@ -42,7 +44,10 @@ final class Lessee {
         gone = true;
     }
 
-    /** Whether it may get further messages of a key of which the other one holds some: itself, or reconnected. */
+    /**
+     * Returns whether this lessee may get further messages of a key that {@code holder} has: it is the holder, or the
+     * same client reconnected.
+     */
     boolean continues(Lessee holder) {
         return this == holder || (holder.gone && !clientId.isEmpty() && clientId.equals(holder.clientId));
     }

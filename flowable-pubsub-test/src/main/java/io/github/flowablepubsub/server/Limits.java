@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The documented limits of the service, and the checks against them. */
+/** Pub/Sub's documented limits, and the checks against them. */
 final class Limits {
 
     static final int DEFAULT_ACK_DEADLINE_SECONDS = 10;
@@ -27,7 +27,7 @@ final class Limits {
     private static final int MAX_DELIVERY_ATTEMPTS = 100;
     private static final int MIN_ACK_DEADLINE_SECONDS = 10;
     private static final int MAX_ACK_DEADLINE_SECONDS = 600;
-    // Documented as "10 MB" without saying which; the larger reading never refuses what the service takes.
+    // Pub/Sub documents "10 MB" without saying decimal or binary. The larger reading never refuses what it accepts.
     private static final int MAX_MESSAGE_BYTES = 10 * 1024 * 1024;
     private static final int MAX_MESSAGES_PER_PUBLISH = 1000;
     private static final int MAX_ATTRIBUTES = 100;
@@ -86,7 +86,8 @@ final class Limits {
         requireRange("number of attributes", attributes.size(), 0, MAX_ATTRIBUTES);
         requireRange("ordering key size", bytes(message.getOrderingKey()), 0, MAX_ORDERING_KEY_BYTES);
         attributes.forEach((key, value) -> {
-            // Tests set googclient_ attributes in the service's place, such as those of a topic with a schema.
+            // Tests may set the googclient_ attributes that Pub/Sub itself would add, such as those of a topic with a
+            // schema.
             if (!key.startsWith("googclient_")) {
                 requireNotReserved(key);
             }
@@ -95,7 +96,7 @@ final class Limits {
         });
     }
 
-    /** Clients may not publish attributes that start with goog, except for the trace context of Google's libraries. */
+    /** Refuses an attribute key that starts with {@code goog}, except for the trace context of Google's libraries. */
     static void requireNotReserved(String key) {
         if (key.toLowerCase(Locale.ROOT).startsWith("goog") && !TRACE_CONTEXT.contains(key)) {
             throw Errors.invalid("Invalid attribute key " + key + ": it must not start with goog");

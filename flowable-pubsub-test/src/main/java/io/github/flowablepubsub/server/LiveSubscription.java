@@ -16,8 +16,8 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription: its messages, the calls that wait for them, its counts and its faults, all under one lock. Calls are
- * woken and ended after the lock is released, for they come back for messages.
+ * One subscription: its messages, waiting calls, counters and simulated faults, all under one lock. Calls are woken and
+ * ended after the lock is released, because they call back for messages.
  */
 final class LiveSubscription {
 
@@ -56,7 +56,7 @@ final class LiveSubscription {
         reconfigure(config.toBuilder().setTopic(ResourceNames.DELETED_TOPIC).build());
     }
 
-    /** Adds a call that waits for messages, or refuses it. */
+    /** Adds a call that waits for messages; throws the outage's status during a simulated outage. */
     void connect(Receiver receiver) {
         lock.lock();
         try {
@@ -83,7 +83,7 @@ final class LiveSubscription {
         });
     }
 
-    /** Leases messages to a call that is connected; none if it is not any more. */
+    /** Leases messages to a call; none if it has disconnected, or during a reset. */
     List<Lease> take(Receiver receiver, int deadlineSeconds, int maxMessages, long maxBytes) {
         lock.lock();
         try {
@@ -98,7 +98,7 @@ final class LiveSubscription {
         }
     }
 
-    /** Takes back leases that could not be sent: as if they had never been. */
+    /** Cancels leases whose messages could not be sent, without counting them as deliveries. */
     void takeBack(List<Lease> unsent) {
         change(() -> {
             counters.deliveries -= unsent.size();
@@ -122,7 +122,7 @@ final class LiveSubscription {
         return new AckResults(config.getEnableExactlyOnceDelivery(), outcomes);
     }
 
-    /** Moves the deadlines of the deliveries to so many seconds from now; zero gives a message back. */
+    /** Sets the ack deadlines to the given seconds from now; zero nacks a message. */
     AckResults modifyDeadlines(List<String> ackIds, IntUnaryOperator secondsAt) {
         AckIds.requireWellFormed(ackIds);
         for (int i = 0; i < ackIds.size(); i++) {
@@ -149,7 +149,7 @@ final class LiveSubscription {
         return outcome;
     }
 
-    /** See {@link Replay#seek}. */
+    /** Acks the messages published before the time, and redelivers the retained ones published since. */
     void seek(Timestamp time, Timestamp now) {
         change(() -> {
             queue.seek(time, now);
@@ -162,7 +162,7 @@ final class LiveSubscription {
         change(() -> queue.forget(now));
     }
 
-    /** Does what is due: deadlines that are over, back-offs that are over. */
+    /** Expires overdue leases, and releases messages whose backoff has ended. */
     void sweep(long now) {
         change(() -> {
             int count = queue.expire(now);
@@ -171,7 +171,10 @@ final class LiveSubscription {
         });
     }
 
-    /** Waits for outstanding messages first: the client would store them after the reset. */
+    /**
+     * Removes all messages and ends the faults. It first waits for outstanding messages, which the client would
+     * otherwise store after the reset.
+     */
     void reset() {
         change(() -> {
             draining = true;
@@ -230,7 +233,7 @@ final class LiveSubscription {
         ended.forEach(receiver -> receiver.terminate(status));
     }
 
-    /** They stay open, and get no more. */
+    /** Stops delivering to the currently open calls, without ending them. */
     void mute() {
         change(() -> {
             receivers.removeAll();
@@ -273,7 +276,10 @@ final class LiveSubscription {
         }
     }
 
-    /** Does the change under the lock, then wakes the waiting calls if it may concern them, and forwards who has died. */
+    /**
+     * Runs a change under the lock. Afterwards it wakes the waiting calls if the change returned true, and forwards any
+     * dead letters.
+     */
     private void change(BooleanSupplier action) {
         List<Receiver> woken = List.of();
         List<DeadLetter> died;

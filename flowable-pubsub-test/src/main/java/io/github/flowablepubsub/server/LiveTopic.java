@@ -57,9 +57,9 @@ final class LiveTopic {
         return accept(messages);
     }
 
-    /** As {@link #publish} for messages of this server's own, which may be beyond the limits. */
+    /** Publishes messages without checking Pub/Sub's limits, which this server's own dead letters may exceed. */
     synchronized List<String> accept(List<PubsubMessage> messages) {
-        // One time for the request, as the service has it: it does not order messages by itself.
+        // All messages of a request share one publish time, as in Pub/Sub, so the time alone does not order them.
         Timestamp time = clock.get();
         List<PubsubMessage> published = new ArrayList<>(messages.size());
         for (PubsubMessage message : messages) {
@@ -81,7 +81,7 @@ final class LiveTopic {
         }
     }
 
-    /** The latest messages, in the order of publication. */
+    /** Returns the topic's latest messages, in publish order. */
     synchronized List<PubsubMessage> latest() {
         return List.copyOf(latest);
     }

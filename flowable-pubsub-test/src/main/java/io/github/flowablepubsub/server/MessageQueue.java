@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the messages of one subscription: pending, leased, acked. Knows neither threads nor streams:
- * guarded by the subscription's lock.
+ * The state machine of one subscription's messages: pending, leased, acked. It has no threads or streams of its own,
+ * and is guarded by the subscription's lock.
  */
 final class MessageQueue {
 
@@ -52,7 +52,10 @@ final class MessageQueue {
         backlog.add(ordering ? message.getOrderingKey() : "", new QueuedMessage(message));
     }
 
-    /** Leases pending messages to the lessee, as far as its flow control has room; at least one if it has. */
+    /**
+     * Leases pending messages to the lessee while its flow control has room. The first message may exceed the byte
+     * limit.
+     */
     List<Lease> take(Lessee lessee, long deadline, int maxMessages, long maxBytes) {
         List<Lease> batch = new ArrayList<>();
         long bytes = 0;
@@ -81,7 +84,7 @@ final class MessageQueue {
         return AckOutcome.DONE;
     }
 
-    /** The ack ids in the order of delivery, in which those of a key can be acked. */
+    /** Sorts ack ids into delivery order, in which the messages of an ordering key must be acked. */
     List<String> inOrder(List<String> ids) {
         return ids.stream()
                 .distinct()
@@ -99,7 +102,7 @@ final class MessageQueue {
         return AckOutcome.DONE;
     }
 
-    /** The delivery has failed: makes its message pending again, or dead. */
+    /** Nacks a delivery, which makes its message pending again or a dead letter. */
     AckOutcome nack(String ackId) {
         Lease nacked = live(ackId);
         if (nacked == null) {
@@ -111,13 +114,13 @@ final class MessageQueue {
 
     /** Makes a message pending again as if it had not been delivered. */
     void takeBack(Lease unsent) {
-        // It may be over meanwhile, and the message another one's.
+        // The lease may have expired meanwhile, and the message been leased to another call.
         if (leases.find(unsent.ackId()) != null) {
             rewind(unsent.lane(), unsent.message(), lease -> false);
         }
     }
 
-    /** The deliveries have failed whose deadline is over; returns how many. */
+    /** Fails the deliveries whose ack deadline has passed, and returns how many. */
     int expire(long now) {
         int count = 0;
         for (Lease first = leases.expired(now); first != null; first = leases.expired(now)) {
@@ -126,12 +129,12 @@ final class MessageQueue {
         return count;
     }
 
-    /** Ends the back-off of the messages whose time has come; whether there were any. */
+    /** Ends the backoff of the messages that are due, and returns whether there were any. */
     boolean releaseDue(long now) {
         return schedule.releaseDue(now);
     }
 
-    /** All deliveries that are under way have failed; returns how many. */
+    /** Fails all outstanding deliveries, and returns how many. */
     int expireAll() {
         int count = 0;
         for (Lease lease = leases.first(); lease != null; lease = leases.first()) {
@@ -141,12 +144,12 @@ final class MessageQueue {
         return count;
     }
 
-    /** See {@link Replay#seek}. */
+    /** Acks the messages published before the time, and makes the retained ones published since pending again. */
     void seek(Timestamp time, Timestamp now) {
         replay.seek(time, policy.retainedFrom(now), policy.retainAcked());
     }
 
-    /** Drops the messages whose retention is over; whether there were unacked ones. */
+    /** Drops the messages whose retention has ended, and returns whether any were unacked. */
     boolean forget(Timestamp now) {
         return replay.forgetBefore(policy.retainedFrom(now), now);
     }
@@ -159,7 +162,7 @@ final class MessageQueue {
         replay.redeliverAll();
     }
 
-    /** The messages that have died since the last time; to be forwarded, and then given to {@link #bury}. */
+    /** Removes and returns the new dead letters. The caller forwards each, and then passes it to {@link #bury}. */
     List<DeadLetter> takeDeadLetters() {
         if (deadLetters.isEmpty()) {
             return List.of();
@@ -169,7 +172,7 @@ final class MessageQueue {
         return taken;
     }
 
-    /** Removes a dead message that was forwarded; one that was not is delivered again. */
+    /** Removes a dead letter that was forwarded; one that could not be is redelivered. */
     void bury(DeadLetter letter, boolean forwarded) {
         letter.lane().release();
         if (forwarded) {
@@ -179,10 +182,10 @@ final class MessageQueue {
         }
     }
 
-    /** The lease that has this ack id; null if it is over. */
+    /** Returns the lease with the ack id; null if it has ended. */
     private @Nullable Lease live(String ackId) {
         Lease lease = leases.find(ackId);
-        // Those that are over stay until the next sweep; only a client that is promised more must notice.
+        // An expired lease stays until the next sweep. Only exactly-once delivery must refuse it before that.
         return lease != null && policy.exactlyOnce() && lease.isOver(System.nanoTime()) ? null : lease;
     }
 

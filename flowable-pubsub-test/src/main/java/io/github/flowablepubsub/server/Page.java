@@ -14,7 +14,10 @@ record Page<T>(List<T> items, String next) {
 
     private static final int DEFAULT_SIZE = 1000;
 
-    /** A token is the last name of the page before: it stays right when names come and go meanwhile. */
+    /**
+     * Returns the page after a token. A token is the previous page's last name, so it stays valid while names come and
+     * go.
+     */
     static <T> Page<T> of(NavigableMap<String, T> all, int size, String token) {
         int limit = size > 0 ? size : DEFAULT_SIZE;
         List<Map.Entry<String, T>> found =

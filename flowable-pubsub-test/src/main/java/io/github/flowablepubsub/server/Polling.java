@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for what another thread or the database does. */
+/** Polls for a condition that another thread or the database will bring about. */
 final class Polling {
 
     private static final Duration INTERVAL = Duration.ofMillis(20);

@@ -11,8 +11,22 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit Jupiter extension that needs no Spring: runs a {@link PubSubServer}, and resets it and the inbox after each test. Register it
- * with {@code @RegisterExtension}, on a static field for one server per class. Tests that share it must not run in parallel.
+ * A JUnit Jupiter extension that runs a {@link PubSubServer} without Spring, and resets the server and the inbox after
+ * each test. Register it on a static field for one server per class. Tests that share it must not run in parallel.
+ *
+ * <pre>{@code
+ * @RegisterExtension
+ * static final PubSubExtension pubSub = new PubSubExtension().withTopic("orders", "orders-sub");
+ *
+ * @BeforeAll
+ * static void startEngine() {
+ *     var connection = PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.server().endpoint());
+ *     var configuration = new StandaloneInMemProcessEngineConfiguration();
+ *     configuration.addConfigurator(new PubSubEngineConfigurator(new PubSubSettings().setConnection(connection)));
+ *     engine = configuration.buildProcessEngine();
+ *     pubSub.useDatabase(configuration.getDataSource());
+ * }
+ * }</pre>
  */
 public final class PubSubExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
 
@@ -20,24 +34,38 @@ public final class PubSubExtension implements BeforeAllCallback, AfterEachCallba
     private int port;
     private @Nullable PubSubServer server;
     private @Nullable TestInbox inbox;
-    /** The running test class and its nested ones; 0 on an instance field. */
+    /** How many test classes are running, nested ones included; 0 if the extension is on an instance field. */
     private int openClasses;
 
-    /** Adds a topic, and subscriptions with message ordering. */
+    /**
+     * Adds a topic and its subscriptions, which are created with message ordering when the server starts.
+     *
+     * @return this extension
+     * @throws IllegalStateException if the server is already running
+     */
     public PubSubExtension withTopic(String topic, String... subscriptions) {
         requireNotStarted();
         topics.put(topic, List.of(subscriptions));
         return this;
     }
 
-    /** A fixed port, for an engine that is configured before the test runs. */
+    /**
+     * Sets a fixed port, for an engine that is configured before the test runs. By default the server takes a free one.
+     *
+     * @return this extension
+     * @throws IllegalStateException if the server is already running
+     */
     public PubSubExtension withPort(int port) {
         requireNotStarted();
         this.port = port;
         return this;
     }
 
-    /** The server; it starts on first use. */
+    /**
+     * Returns the server, and starts it on first use. The extension closes it.
+     *
+     * @throws java.io.UncheckedIOException if the server can't listen on its port
+     */
     public synchronized PubSubServer server() {
         if (server == null) {
             PubSubServer started = PubSubServer.start(port);
@@ -50,12 +78,19 @@ public final class PubSubExtension implements BeforeAllCallback, AfterEachCallba
         return server;
     }
 
-    /** Names the engine's database. Without it, only the server is reset. */
+    /**
+     * Sets the engine's data source, which enables {@link #inbox()}. Without it, only the server is reset after each
+     * test.
+     */
     public void useDatabase(DataSource database) {
         inbox = new TestInbox(server(), database);
     }
 
-    /** The inbox in the database of {@link #useDatabase}. */
+    /**
+     * Returns the test's view of the inbox.
+     *
+     * @throws IllegalStateException if {@link #useDatabase} has not been called
+     */
     public TestInbox inbox() {
         if (inbox == null) {
             throw new IllegalStateException("Call useDatabase with the engine's data source first");
@@ -63,12 +98,14 @@ public final class PubSubExtension implements BeforeAllCallback, AfterEachCallba
         return inbox;
     }
 
+    /** Starts the server before the first test of a class. Called by JUnit. */
     @Override
     public void beforeAll(ExtensionContext context) {
         openClasses++;
         server();
     }
 
+    /** Resets the server and the inbox after a test, and closes the server of an instance field. Called by JUnit. */
     @Override
     public void afterEach(ExtensionContext context) {
         try {
@@ -82,6 +119,7 @@ public final class PubSubExtension implements BeforeAllCallback, AfterEachCallba
         }
     }
 
+    /** Closes the server after the last test of the outermost class. Called by JUnit. */
     @Override
     public void afterAll(ExtensionContext context) {
         openClasses--;

@@ -18,25 +18,36 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Google Pub/Sub server in this process, on plaintext gRPC and the loopback address only, for tests and demos.
+ * An in-memory Google Pub/Sub server for tests and demos. It runs in this process, on plaintext gRPC and the loopback
+ * address only.
  *
- * <p>It serves topics, subscriptions, publish, streaming and unary pull, acks, nacks, ack deadlines, ordering keys,
- * dead-letter and retry policies, exactly-once delivery, message retention and seek to a time. Whatever it does not do
- * (filters, push, snapshots, schemas) is refused with {@code UNIMPLEMENTED}, never accepted and ignored. Messages are
- * kept in memory until they are acked, their retention is over, or the server is closed.
+ * <p>It supports topics, subscriptions, publishing, streaming and unary pull, acks, nacks, ack deadlines, ordering
+ * keys, dead-letter and retry policies, exactly-once delivery, message retention and seek to a time. Filters, push,
+ * snapshots and schemas are refused with {@code UNIMPLEMENTED}, never silently ignored. Messages are kept until they
+ * are acked, their retention ends, or the server is closed.
  *
- * <p>Names may be short ({@code orders}, then in project {@value #PROJECT}) or full ({@code projects/P/topics/orders}).
- * All methods may be called from any thread. Where the service would answer an error, they throw an
- * {@link io.grpc.StatusRuntimeException} with its code: {@code NOT_FOUND} for an unknown topic or subscription,
- * {@code ALREADY_EXISTS}, {@code INVALID_ARGUMENT}.
+ * <p>Names may be short ({@code orders}, in project {@value #PROJECT}) or full ({@code projects/P/topics/orders}). All
+ * methods are thread safe. Where Pub/Sub would return an error, they throw an {@link io.grpc.StatusRuntimeException}
+ * with its code: {@code NOT_FOUND} for an unknown topic or subscription, {@code ALREADY_EXISTS} or
+ * {@code INVALID_ARGUMENT}.
+ *
+ * <pre>{@code
+ * try (PubSubServer pubSub = PubSubServer.start()) {
+ *     pubSub.createTopic("orders");
+ *     pubSub.createSubscription("orders-sub", "orders");
+ *     // Connect the application under test to pubSub.endpoint().
+ *     pubSub.publish("orders", "{\"orderId\": \"4711\"}");
+ *     pubSub.awaitEmpty("orders-sub", Duration.ofSeconds(10));
+ * }
+ * }</pre>
  */
 public final class PubSubServer implements AutoCloseable {
 
-    /** The project of short names. */
+    /** The project of topics and subscriptions that are given by their short name. */
     public static final String PROJECT = "sample";
 
     private static final String HOST = "127.0.0.1";
-    // Twice the largest message, so that it is refused by its size with a readable error, not by the transport.
+    // Twice the largest message, so that an oversized one gets a readable error instead of a transport failure.
     private static final int MAX_INBOUND_BYTES = 20 * 1024 * 1024;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -59,7 +70,7 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server on a free port.
+     * Starts a server on a free port. The caller must close it.
      *
      * @throws UncheckedIOException if it cannot listen
      */
@@ -68,7 +79,7 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server.
+     * Starts a server on the given port. The caller must close it.
      *
      * @param port TCP port on 127.0.0.1, 0 for any free one
      * @throws UncheckedIOException if it cannot listen there, for instance because the port is taken
@@ -78,8 +89,8 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server that takes the time of day from elsewhere: the publish times of messages, and when their retention
-     * is over. Ack deadlines and back-offs run in real time.
+     * Starts a server that takes publish times and the end of retention from the given clock. Ack deadlines and
+     * backoffs run in real time. The caller must close it.
      *
      * @param port TCP port on 127.0.0.1, 0 for any free one
      * @throws UncheckedIOException if it cannot listen there, for instance because the port is taken
@@ -95,12 +106,12 @@ public final class PubSubServer implements AutoCloseable {
         return result;
     }
 
-    /** The TCP port that it listens on. */
+    /** Returns the TCP port on which the server listens. */
     public int port() {
         return server.getPort();
     }
 
-    /** {@code 127.0.0.1:PORT}: what clients take as endpoint or as {@code PUBSUB_EMULATOR_HOST}. */
+    /** Returns {@code 127.0.0.1:PORT}, for a client's endpoint or for {@code PUBSUB_EMULATOR_HOST}. */
     public String endpoint() {
         return HOST + ":" + port();
     }
@@ -108,7 +119,8 @@ public final class PubSubServer implements AutoCloseable {
     /**
      * Creates a topic.
      *
-     * @return its full name
+     * @return the topic's full name
+     * @throws io.grpc.StatusRuntimeException if the topic exists, or the name is invalid
      */
     public String createTopic(String topic) {
         String name = ResourceNames.topic(topic);
@@ -116,15 +128,23 @@ public final class PubSubServer implements AutoCloseable {
         return name;
     }
 
-    /** Creates a subscription with {@link SubscriptionOptions#DEFAULT}. */
+    /**
+     * Creates a subscription with {@link SubscriptionOptions#DEFAULT}, which gets every message published to the topic
+     * from now on.
+     *
+     * @return the subscription's full name
+     * @throws io.grpc.StatusRuntimeException if the subscription exists, the topic does not, or a name is invalid
+     */
     public String createSubscription(String subscription, String topic) {
         return createSubscription(subscription, topic, SubscriptionOptions.DEFAULT);
     }
 
     /**
-     * Creates a subscription, which gets every message published to the topic from now on.
+     * Creates a subscription with the given options, which gets every message published to the topic from now on.
      *
-     * @return its full name
+     * @return the subscription's full name
+     * @throws io.grpc.StatusRuntimeException if the subscription exists, a topic does not, or a name or option is
+     *     invalid
      */
     public String createSubscription(String subscription, String topic, SubscriptionOptions options) {
         String name = ResourceNames.subscription(subscription);
@@ -132,7 +152,7 @@ public final class PubSubServer implements AutoCloseable {
         return name;
     }
 
-    /** Deletes a topic; its subscriptions stay with what they have. */
+    /** Deletes a topic. Its subscriptions stay, and keep the messages that they already have. */
     public void deleteTopic(String topic) {
         registry.deleteTopic(ResourceNames.topic(topic));
     }
@@ -143,11 +163,12 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Publishes one message.
+     * Publishes one message, and returns when all subscriptions of the topic have it.
      *
-     * @param data the body, may be empty if there are attributes
+     * @param data the body; may be empty if there are attributes
      * @param orderingKey empty for none
-     * @return its message id, unique over all topics and all servers of this process
+     * @return the message id, unique over all topics and all servers of this process
+     * @throws io.grpc.StatusRuntimeException if the topic does not exist, or the message exceeds a limit of Pub/Sub
      */
     public String publish(String topic, ByteString data, Map<String, String> attributes, String orderingKey) {
         PubsubMessage message = PubsubMessage.newBuilder()
@@ -158,51 +179,64 @@ public final class PubSubServer implements AutoCloseable {
         return registry.publish(ResourceNames.topic(topic), List.of(message)).get(0);
     }
 
-    /** Publishes one message; see {@link #publish(String, ByteString, Map, String)}. */
+    /**
+     * Publishes one message with a binary body, as {@link #publish(String, ByteString, Map, String)} does.
+     *
+     * @param orderingKey empty for none
+     * @return the message id
+     */
     public String publish(String topic, byte[] data, Map<String, String> attributes, String orderingKey) {
         return publish(topic, ByteString.copyFrom(data), attributes, orderingKey);
     }
 
-    /** Publishes one UTF-8 text without ordering key; see {@link #publish(String, ByteString, Map, String)}. */
+    /**
+     * Publishes one message with a UTF-8 text body and attributes, without an ordering key.
+     *
+     * @return the message id
+     */
     public String publish(String topic, String text, Map<String, String> attributes) {
         return publish(topic, ByteString.copyFromUtf8(text), attributes, "");
     }
 
-    /** Publishes one UTF-8 text without attributes; see {@link #publish(String, ByteString, Map, String)}. */
+    /**
+     * Publishes one message with a UTF-8 text body, without attributes or an ordering key.
+     *
+     * @return the message id
+     */
     public String publish(String topic, String text) {
         return publish(topic, text, Map.of());
     }
 
     /**
-     * What was published to the topic, by whomever, oldest first. The latest {@value LiveTopic#MAX_LATEST} messages are
+     * Returns the messages that anyone has published to a topic, oldest first. The latest 1,000 messages are
      * remembered, up to 64 MiB.
      */
     public List<PubsubMessage> published(String topic) {
         return registry.topic(ResourceNames.topic(topic)).latest();
     }
 
-    /** A consistent snapshot of the counts of a subscription. */
+    /** Returns a consistent snapshot of a subscription's counters. */
     public SubscriptionStats stats(String subscription) {
         return find(subscription).stats();
     }
 
-    /** How many messages of the subscription are not acked yet: backlog and outstanding together. */
+    /** Returns how many messages of a subscription are not acked yet, whether delivered or not. */
     public int unacked(String subscription) {
         return stats(subscription).unacked();
     }
 
     /**
-     * Waits until every message of the subscription is acked.
+     * Blocks until every message of a subscription is acked.
      *
-     * @throws IllegalStateException with the counts if some are still unacked after the timeout, or on interruption
+     * @throws IllegalStateException if messages are still unacked after the timeout, or the thread is interrupted
      */
     public void awaitEmpty(String subscription, Duration timeout) {
         find(subscription).awaitEmpty(timeout);
     }
 
     /**
-     * Fault: ends the open streams and waiting pulls of the subscription with the status and refuses new ones with it,
-     * until {@link #heal}. Outstanding messages stay leased to the client and may still be acked.
+     * Simulates an outage: ends a subscription's open streams and waiting pulls with the status, and refuses new ones
+     * with it until {@link #heal} is called. Outstanding messages stay leased to the client and may still be acked.
      *
      * @throws IllegalArgumentException if the status is OK
      */
@@ -211,48 +245,57 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Fault: the calls that are open now stay open and get no more messages; new ones are as always.
+     * Simulates silently dead streams: a subscription's open calls stay open but get no more messages. New calls work
+     * normally.
      */
     public void muteStreams(String subscription) {
         find(subscription).mute();
     }
 
-    /** Ends {@link #failStreams} of the subscription; without effect where there is none. */
+    /** Ends the outage that {@link #failStreams} started for a subscription. Does nothing if there is none. */
     public void heal(String subscription) {
         find(subscription).heal();
     }
 
     /**
-     * Fault: every message that the subscription has delivered, acked or not, is delivered once more with the same
-     * message id, in order within its ordering key. Ack ids handed out before have no effect any more. Of the acked
-     * messages the latest {@value AckedHistory#MAX_MESSAGES} are remembered, up to 64 MiB.
+     * Redelivers every message that a subscription has delivered, acked or not, with the same message id and in order
+     * within its ordering key. Earlier ack ids become invalid. The latest 10,000 acked messages are remembered for
+     * this, up to 64 MiB.
      */
     public void redeliver(String subscription) {
         find(subscription).redeliver();
     }
 
-    /** Fault: all ack deadlines that are running are over now, as after a client that crashed. */
+    /**
+     * Expires all running ack deadlines of a subscription now, as after a client crash, so that the messages are
+     * redelivered.
+     */
     public void expireLeases(String subscription) {
         find(subscription).expireAll();
     }
 
     /**
-     * Fault: while on, acks are accepted and then lost, so that the messages are redelivered when their deadline is
-     * over. With exactly-once delivery, which never confirms what it loses, acks fail as temporarily unavailable instead.
+     * Turns the loss of a subscription's acks on or off. While on, acks are accepted and then dropped, so that messages
+     * are redelivered after their ack deadline. With exactly-once delivery, which never confirms a lost ack, they fail
+     * as temporarily unavailable instead.
      */
     public void loseAcks(String subscription, boolean lose) {
         find(subscription).loseAcks(lose);
     }
 
     /**
-     * Forgets all messages and ends the faults {@link #failStreams} and {@link #loseAcks}. Topics, subscriptions, their counts and open
-     * streams stay. A connected client first gets five seconds to ack or nack its outstanding messages.
+     * Removes all messages, and ends the faults of {@link #failStreams} and {@link #loseAcks}. Topics, subscriptions,
+     * their counters and open streams stay. Blocks for up to five seconds per subscription while a connected client
+     * acks or nacks its outstanding messages.
      */
     public void reset() {
         registry.reset();
     }
 
-    /** Stops the server: open calls end with {@code UNAVAILABLE}. Returns within five seconds; may be repeated. */
+    /**
+     * Stops the server, and ends open calls with {@code UNAVAILABLE}. Returns within five seconds, and may be called
+     * again.
+     */
     @Override
     public void close() {
         server.shutdownNow();
@@ -270,7 +313,8 @@ public final class PubSubServer implements AutoCloseable {
 
     static InetAddress loopback() {
         try {
-            // Spelled out, as InetAddress.getLoopbackAddress() may be ::1, which is not what endpoint() says.
+            // Use 127.0.0.1 explicitly: InetAddress.getLoopbackAddress() may be ::1, which is not what endpoint()
+            // returns.
             return InetAddress.getByAddress(HOST, new byte[] {127, 0, 0, 1});
         } catch (UnknownHostException e) {
             throw new UncheckedIOException(e);

@@ -16,8 +16,8 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Starts a server for each application context whose tests have a {@link PubSubTopic}. Contexts that Spring keeps for later
- * tests go on consuming, so they must not share one.
+ * Starts a server for each application context whose tests have a {@link PubSubTopic}. Contexts that Spring caches for
+ * later tests keep consuming, so they must not share one.
  */
 final class PubSubTestContext implements ContextCustomizerFactory {
 
@@ -29,7 +29,10 @@ final class PubSubTestContext implements ContextCustomizerFactory {
         return topics.isEmpty() ? null : new Topics(topics);
     }
 
-    /** Tests with equal topics share a context. */
+    /**
+     * The context customizer for a set of topics. It is part of Spring's cache key, so tests with equal topics share a
+     * context.
+     */
     private record Topics(Set<PubSubTopic> topics) implements ContextCustomizer {
 
         @Override

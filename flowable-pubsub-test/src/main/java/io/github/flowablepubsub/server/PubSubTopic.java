@@ -9,10 +9,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives the application of a Spring test a {@link PubSubServer} with this topic. Repeat it for more topics.
+ * Gives the application of a Spring test a {@link PubSubServer} with this topic and its subscriptions. Repeat the
+ * annotation for more topics.
  *
- * <p>The server is a bean of the application context, and lives as long. The application's properties lead to it, those of
- * Spring Cloud GCP, too.
+ * <p>The server and a {@link TestInbox} are beans of the application context, and live as long as it does. The plugin's
+ * properties and those of Spring Cloud GCP are set to point at the server.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -21,20 +22,20 @@ import java.lang.annotation.Target;
 @Repeatable(PubSubTopic.List.class)
 public @interface PubSubTopic {
 
-    /** Its short name, or {@code projects/PROJECT/topics/NAME}. */
+    /** Names the topic to create: a short name, or {@code projects/PROJECT/topics/NAME}. */
     String value();
 
-    /** Subscriptions on it, by short or full name. They keep the order of messages with the same ordering key. */
+    /** Names the subscriptions to create on the topic, by short or full name. They have message ordering enabled. */
     String[] subscriptions() default {};
 
-    /** Several topics. */
+    /** The container annotation that makes {@link PubSubTopic} repeatable. */
     @Target(ElementType.TYPE)
     @Retention(RetentionPolicy.RUNTIME)
     @Documented
     @Inherited
     @interface List {
 
-        /** The topics. */
+        /** Lists the topics to create. */
         PubSubTopic[] value();
     }
 }

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One unary pull: answers as soon as there are messages, or after a while with none. Its monitor guards the answer. */
+/**
+ * One unary pull, which responds as soon as there are messages, or empty after a timeout. Its monitor guards the
+ * response.
+ */
 final class PullCall implements Receiver {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
@@ -32,7 +35,7 @@ final class PullCall implements Receiver {
         this.lessee = new Lessee("", 0, 0);
     }
 
-    @SuppressWarnings("deprecation") // of return_immediately, which clients may still send
+    @SuppressWarnings("deprecation") // clients may still send return_immediately
     void start(Timers timers) {
         if (request.getMaxMessages() <= 0) {
             throw Errors.invalid("max_messages must be greater than 0");
@@ -74,7 +77,10 @@ final class PullCall implements Receiver {
         subscription.disconnect(this);
     }
 
-    /** Whether it is answered, now or before. */
+    /**
+     * Responds if there are messages or {@code evenIfEmpty} is set, and returns whether the pull has been answered by
+     * now.
+     */
     private boolean answer(boolean evenIfEmpty) {
         List<Lease> batch;
         synchronized (this) {
@@ -87,7 +93,7 @@ final class PullCall implements Receiver {
             }
             answered = true;
         }
-        // Not within the monitor: giving back and leaving wake other pulls, which have monitors of their own.
+        // Outside the monitor: returning leases and disconnecting wake other pulls, which take their own monitors.
         if (response.isCancelled()) {
             subscription.takeBack(batch);
         } else {
@@ -110,7 +116,10 @@ final class PullCall implements Receiver {
         response.onCompleted();
     }
 
-    /** An empty answer is better than none, which the client sees as an error: it comes before the client gives up. */
+    /**
+     * Returns how long to wait for messages. It ends before the client's deadline, so that the client gets an empty
+     * response instead of an error.
+     */
     private static Duration wait(@Nullable Deadline clientDeadline) {
         if (clientDeadline == null) {
             return MAX_WAIT;

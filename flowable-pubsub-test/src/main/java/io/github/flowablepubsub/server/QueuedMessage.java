@@ -5,7 +5,7 @@ import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
 import org.jspecify.annotations.Nullable;
 
-/** One message in one subscription, with what has become of it. Guarded by the subscription's lock. */
+/** One message in one subscription, with its delivery state. Guarded by the subscription's lock. */
 final class QueuedMessage {
 
     private final PubsubMessage message;
@@ -27,12 +27,12 @@ final class QueuedMessage {
         return message;
     }
 
-    /** Bytes that it counts in flow control. */
+    /** Returns the bytes that the message counts for in flow control. */
     int size() {
         return size;
     }
 
-    /** The lease that runs, null while there is none. */
+    /** Returns the message's current lease; null if it is not outstanding. */
     @Nullable
     Lease lease() {
         return lease;
@@ -50,7 +50,7 @@ final class QueuedMessage {
         acked = value;
     }
 
-    /** Whether it stays in the subscription although it is acked. */
+    /** Returns whether the subscription keeps the message after its ack, for a seek. */
     boolean retained() {
         return retained;
     }
@@ -67,17 +67,17 @@ final class QueuedMessage {
         return Timestamps.compare(message.getPublishTime(), time) < 0;
     }
 
-    /** How many delivery attempts have failed of those that were counted. */
+    /** Returns the failed deliveries that count toward the dead-letter policy. */
     int failedAttempts() {
         return failedAttempts;
     }
 
-    /** How many deliveries have failed in a row. */
+    /** Returns the consecutive failed deliveries, which determine the backoff. */
     int failures() {
         return failures;
     }
 
-    /** It was nacked, or its deadline ran out. */
+    /** Records a nack or an expired ack deadline; {@code counted} also adds it to the dead-letter attempts. */
     void failed(boolean counted) {
         failures++;
         if (counted) {
@@ -85,7 +85,7 @@ final class QueuedMessage {
         }
     }
 
-    /** Not to be delivered again before then, {@link System#nanoTime()}. */
+    /** Delays the message's redelivery until the given {@link System#nanoTime()}. */
     void backOffUntil(long nanoTime) {
         backingOff = true;
         due = nanoTime;
@@ -99,7 +99,7 @@ final class QueuedMessage {
         return due;
     }
 
-    /** Whether it did back off. */
+    /** Ends the message's backoff, and returns whether it had one. */
     boolean endBackOff() {
         boolean ended = backingOff;
         backingOff = false;

@@ -5,15 +5,15 @@ import io.grpc.Status;
 /** An open call that waits for messages of a subscription. Its methods are called without the subscription's lock. */
 interface Receiver {
 
-    /** Whom the messages are leased to. */
+    /** Returns the holder of the messages that this call receives. */
     Lessee lessee();
 
-    /** There may be messages, or room for them: look for some soon. */
+    /** Signals that messages, or room for them, may be available, so that the call tries to take some. */
     void wake();
 
-    /** End the call with this status. */
+    /** Ends the call with the given status. */
     void terminate(Status status);
 
-    /** Whether it is a streaming pull. */
+    /** Returns whether the call is a streaming pull. */
     boolean isStream();
 }

@@ -20,7 +20,10 @@ final class Receivers {
         return connected.contains(receiver);
     }
 
-    /** Whether it was there. Its lessee gets no more messages, and its keys may go to its successor. */
+    /**
+     * Removes a call, and returns whether it was connected. Its ordering keys may then pass to the same client's next
+     * stream.
+     */
     boolean remove(Receiver receiver) {
         receiver.lessee().leave();
         return connected.remove(receiver);
@@ -36,7 +39,7 @@ final class Receivers {
         return Math.toIntExact(connected.stream().filter(Receiver::isStream).count());
     }
 
-    /** All of them, each time starting with another one, so that they share the load. */
+    /** Returns all calls, starting with a different one each time, so that they share the load. */
     List<Receiver> inTurn() {
         List<Receiver> result = new ArrayList<>(connected);
         if (!result.isEmpty()) {

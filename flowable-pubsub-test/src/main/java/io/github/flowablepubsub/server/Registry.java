@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** All topics and subscriptions by full name. Creation and deletion exclude each other; look-ups never wait. */
+/** All topics and subscriptions by full name. Creation and deletion are mutually exclusive; reads never block. */
 final class Registry implements DeadLetterTopics {
 
     private final InstantSource clock;
@@ -22,7 +22,11 @@ final class Registry implements DeadLetterTopics {
     private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
 
-    /** @param clock tells the publish times, and when the retention of a message is over */
+    /**
+     * Creates an empty registry.
+     *
+     * @param clock the source of publish times, against which retention is also measured
+     */
     Registry(InstantSource clock) {
         this.clock = clock;
     }
@@ -86,7 +90,7 @@ final class Registry implements DeadLetterTopics {
         Subscription config = SubscriptionConfig.complete(request);
         requireDeadLetterTopic(config);
         LiveSubscription subscription = new LiveSubscription(config, this);
-        // Known by name before the first message can reach it.
+        // Register the name before the first message can reach the subscription.
         subscriptions.put(name, subscription);
         topic.attach(subscription);
         listeners.forEach(listener -> listener.accept(config));
@@ -147,7 +151,7 @@ final class Registry implements DeadLetterTopics {
         subscription(subscription).seek(time, now());
     }
 
-    /** Gives back the messages whose ack deadline is over, and offers those whose back-off is. */
+    /** Expires overdue leases, ends due backoffs, and drops messages whose retention has ended. */
     void sweep() {
         long nanoTime = System.nanoTime();
         Timestamp now = now();
@@ -157,7 +161,7 @@ final class Registry implements DeadLetterTopics {
         });
     }
 
-    /** In milliseconds, as the service has it. */
+    /** Returns the current time with millisecond precision, like Pub/Sub's publish times. */
     private Timestamp now() {
         return Timestamps.fromMillis(clock.millis());
     }

@@ -8,7 +8,7 @@ import java.util.List;
 final class Replay {
 
     private final Backlog backlog;
-    /** No message is older: spares looking for those whose retention is over. */
+    /** A lower bound of all publish times, which saves scanning for messages whose retention has ended. */
     private Timestamp oldest = Timestamps.MIN_VALUE;
 
     Replay(Backlog backlog) {
@@ -16,9 +16,9 @@ final class Replay {
     }
 
     /**
-     * Acks what was published before the time, and makes the rest pending that is acked and retained.
+     * Acks the messages published before the time, and makes the retained, acked ones published since pending again.
      *
-     * @param retainedFrom what was published before is not retained any more
+     * @param retainedFrom messages published before this time are no longer retained
      * @param retain whether the subscription retains acked messages
      */
     void seek(Timestamp time, Timestamp retainedFrom, boolean retain) {
@@ -43,7 +43,7 @@ final class Replay {
         restore(backlog.history().removeAll());
     }
 
-    /** Drops the messages published before the time, acked or not; whether there were unacked ones. */
+    /** Drops the messages published before the time, acked or not, and returns whether any were unacked. */
     boolean forgetBefore(Timestamp time, Timestamp now) {
         if (Timestamps.compare(time, oldest) <= 0) {
             return false;
@@ -65,7 +65,7 @@ final class Replay {
         forgetBefore(Timestamps.MAX_VALUE, Timestamps.MIN_VALUE);
     }
 
-    /** The latest one comes last. */
+    /** Puts acked messages back at the head of their lanes, keeping their original order. */
     private void restore(List<AckedHistory.Entry> entries) {
         for (int i = entries.size() - 1; i >= 0; i--) {
             backlog.restore(entries.get(i).key(), entries.get(i).message());

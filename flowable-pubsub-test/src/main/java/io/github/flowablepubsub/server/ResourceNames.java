@@ -2,7 +2,7 @@ package io.github.flowablepubsub.server;
 
 import java.util.regex.Pattern;
 
-/** Short and full names of topics and subscriptions, and the service's rules for them. */
+/** Short and full names of topics and subscriptions, and Pub/Sub's rules for them. */
 final class ResourceNames {
 
     /** What a subscription shows as its topic after the topic was deleted. */
@@ -31,18 +31,18 @@ final class ResourceNames {
         require(SUBSCRIPTION, name, "projects/P/subscriptions/S");
     }
 
-    /** The prefix that all names of a kind in a project start with. */
+    /** Returns the prefix of all topic or subscription names in a project. */
     static String prefix(String project, String kind) {
         require(PROJECT, project, "projects/P");
         return project + "/" + kind + "/";
     }
 
-    /** The last part of a full name. */
+    /** Returns the short name: the last segment of a full name. */
     static String id(String fullName) {
         return fullName.substring(fullName.lastIndexOf('/') + 1);
     }
 
-    /** The project's id in a full name. */
+    /** Returns the project id in a full name. */
     static String project(String fullName) {
         return fullName.split("/", 3)[1];
     }

@@ -7,16 +7,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes that have something to deliver: now, the one that waits longest first, or later, as their first message backs
- * off. Guarded by the subscription's lock.
+ * The lanes that have messages to deliver: the ready ones, longest-waiting first, and those whose first message is in a
+ * backoff. Guarded by the subscription's lock.
  */
 final class Schedule {
 
-    /** When a lane is to be looked at again. May be out of date: the lane itself knows. */
+    /** The time at which a lane's backoff should end. It may be stale, so the lane is checked again then. */
     private record Alarm(long due, Lane lane) {}
 
     private final Set<Lane> ready = new LinkedHashSet<>();
-    // Differences, not values, of nanoTime may be compared.
+    // Compare nanoTime values by their difference, because they may overflow.
     private final Queue<Alarm> backingOff = new PriorityQueue<>((a, b) -> Long.signum(a.due() - b.due()));
 
     void addTo(Set<Lane> lanes) {
@@ -28,7 +28,10 @@ final class Schedule {
         return !ready.isEmpty();
     }
 
-    /** To be called whenever the lane has changed; a lane that is in line keeps its place. */
+    /**
+     * Schedules a lane by its current state; call it after every change. A lane that is already ready keeps its
+     * position.
+     */
     void place(Lane lane) {
         if (!lane.hasPending() || lane.isHeld()) {
             ready.remove(lane);
@@ -40,7 +43,7 @@ final class Schedule {
         }
     }
 
-    /** Ends the back-off of the messages that are due; whether there were any. */
+    /** Ends the backoff of the messages that are due, and returns whether there were any. */
     boolean releaseDue(long now) {
         boolean released = false;
         while (!backingOff.isEmpty() && backingOff.peek().due() - now <= 0) {
@@ -53,13 +56,13 @@ final class Schedule {
         return released;
     }
 
-    /** As {@link #place}, at the end of the line: keys take turns, a long one does not starve the others. */
+    /** Schedules a lane behind all ready ones, so that keys take turns and a busy key does not starve the others. */
     void placeLast(Lane lane) {
         ready.remove(lane);
         place(lane);
     }
 
-    /** The next lane that offers a message to the lessee, null if there is none. */
+    /** Returns the first ready lane that offers a message to the lessee; null if there is none. */
     @Nullable
     Lane next(Lessee lessee) {
         for (Lane lane : ready) {

@@ -4,12 +4,15 @@ import com.google.pubsub.v1.StreamingPullRequest;
 import com.google.pubsub.v1.StreamingPullResponse;
 import org.jspecify.annotations.Nullable;
 
-/** The acks and deadlines in the requests of a stream. */
+/** Handles the acks and deadline changes in the requests of a streaming pull. */
 final class StreamAcks {
 
     private StreamAcks() {}
 
-    /** Applies them; returns the response that confirms them, null if the client is not to get one. */
+    /**
+     * Applies a request's acks and deadline changes, and returns their confirmation; null without exactly-once
+     * delivery, or if there are none.
+     */
     static @Nullable StreamingPullResponse apply(LiveSubscription subscription, StreamingPullRequest request) {
         if (request.getModifyDeadlineAckIdsCount() != request.getModifyDeadlineSecondsCount()) {
             throw Errors.invalid("modify_deadline_ack_ids and modify_deadline_seconds differ in size");

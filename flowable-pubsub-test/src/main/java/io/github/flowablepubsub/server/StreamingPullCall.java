@@ -17,9 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One streaming pull. Requests come in one by one from gRPC. Everything that is sent, messages, heartbeats,
- * confirmations and the end,
- * is sent by {@link #send}, of which one run at a time is under way.
+ * One streaming pull. gRPC delivers its requests one at a time. All output (messages, heartbeats, confirmations and the
+ * final status) goes through {@link #send}, which never runs concurrently with itself.
  */
 final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, Receiver {
 
@@ -105,7 +104,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
         found.connect(this);
         subscription = found;
         if (end.get() != null || responses.isCancelled()) {
-            // Ended while it was connecting: nobody else will disconnect it.
+            // The call ended while it was connecting, so nothing else will disconnect it.
             leave();
             return;
         }
@@ -121,7 +120,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
             ackDeadlineSeconds = request.getStreamAckDeadlineSeconds();
         }
         apply(open, request);
-        // A client of this protocol takes a stream for dead if its empty request is not answered within 15 seconds.
+        // A keep-alive client considers a stream dead if its empty request is not answered within 15 seconds.
         if (keepAlive && StreamingPullRequests.isPing(request)) {
             answersDue.add(HEARTBEAT);
             wake();
@@ -140,7 +139,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
         int seen = wakeUps.get();
         Status status = end.get();
         if (status != null) {
-            // Leaves the wake-ups as they are: nothing is ever sent after the end.
+            // Leave wakeUps above zero, so that no further send is ever scheduled.
             leave();
             finish(status);
             return;
@@ -153,7 +152,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
             }
             more = sendBatch(open);
         }
-        // Goes to the end of the line instead of looping, so that other streams get their share.
+        // Requeue instead of looping, so that other streams get their share of the threads.
         if (more || wakeUps.addAndGet(-seen) != 0) {
             executor.execute(this::send);
         }
@@ -177,7 +176,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
         return true;
     }
 
-    /** Every response tells how the subscription is set up. */
+    /** Adds the subscription's properties, which every response must carry. */
     private static StreamingPullResponse complete(LiveSubscription open, StreamingPullResponse.Builder response) {
         Subscription config = open.config();
         return response.setSubscriptionProperties(SubscriptionProperties.newBuilder()

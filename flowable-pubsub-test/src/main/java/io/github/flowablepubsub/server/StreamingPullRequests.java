@@ -2,7 +2,7 @@ package io.github.flowablepubsub.server;
 
 import com.google.pubsub.v1.StreamingPullRequest;
 
-/** What the requests on a stream may and may not contain. */
+/** Validates the requests of a streaming pull. */
 final class StreamingPullRequests {
 
     private static final long KEEP_ALIVE_PROTOCOL = 1;
@@ -34,7 +34,10 @@ final class StreamingPullRequests {
         return request.equals(StreamingPullRequest.getDefaultInstance());
     }
 
-    /** By name: an application's BOM may manage an older client, whose requests lack the field. */
+    /**
+     * Reads {@code protocol_version} by name, because an application's BOM may select an older client whose requests
+     * lack the field.
+     */
     private static long protocolVersion(StreamingPullRequest request) {
         var field = StreamingPullRequest.getDescriptor().findFieldByName("protocol_version");
         return field == null ? 0 : (Long) request.getField(field);

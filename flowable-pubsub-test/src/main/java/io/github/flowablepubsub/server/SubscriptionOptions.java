@@ -5,14 +5,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a subscription of {@link PubSubServer} is created. Immutable.
+ * The settings with which {@link PubSubServer} creates a subscription. Immutable. The server checks the ranges when it
+ * creates the subscription.
  *
- * @param ordering whether messages of one ordering key are delivered in the order of their publication
- * @param ackDeadline how long a message may stay unacked before it is redelivered, 10 to 600 whole seconds. It counts
- *     for unary pull; a stream brings its own
- * @param minimumBackoff shortest pause before a redelivery, up to 600 seconds; null for no retry policy: at once
- * @param deadLetterTopic where messages go after their last attempt; null for no dead-letter policy
- * @param maxDeliveryAttempts 5 to 100; counts only with a dead-letter topic
+ * @param ordering whether messages with the same ordering key are delivered in publish order
+ * @param ackDeadline how long a message may stay unacked before it is redelivered, 10 to 600 whole seconds. Applies to
+ *     unary pull; a stream sets its own
+ * @param minimumBackoff shortest delay before a redelivery, up to 60 seconds, because the maximum backoff is ten times
+ *     as long; null for immediate redelivery
+ * @param deadLetterTopic the topic that gets messages after their last attempt; null for no dead-letter policy
+ * @param maxDeliveryAttempts 5 to 100; applies only with a dead-letter topic
  */
 public record SubscriptionOptions(
         boolean ordering,
@@ -21,14 +23,14 @@ public record SubscriptionOptions(
         @Nullable String deadLetterTopic,
         int maxDeliveryAttempts) {
 
-    /** No ordering, ack deadline 10 seconds. */
+    /** The default options: no ordering, an ack deadline of 10 seconds, and no retry or dead-letter policy. */
     public static final SubscriptionOptions DEFAULT =
             new SubscriptionOptions(false, Duration.ofSeconds(10), null, null, 5);
 
     /**
-     * Checks that the service could express the deadline.
+     * Creates subscription options.
      *
-     * @throws IllegalArgumentException if it is not in whole seconds
+     * @throws IllegalArgumentException if the ack deadline is not in whole seconds
      */
     public SubscriptionOptions {
         if (!ackDeadline.equals(Duration.ofSeconds(ackDeadline.toSeconds()))) {
@@ -36,22 +38,35 @@ public record SubscriptionOptions(
         }
     }
 
-    /** As {@link #DEFAULT}, with ordering by key. */
+    /** Returns the {@link #DEFAULT} options with message ordering enabled. */
     public static SubscriptionOptions ordered() {
         return new SubscriptionOptions(true, DEFAULT.ackDeadline, null, null, DEFAULT.maxDeliveryAttempts);
     }
 
-    /** The same with another ack deadline. */
+    /**
+     * Returns a copy of these options with the given ack deadline.
+     *
+     * @throws IllegalArgumentException if the deadline is not in whole seconds
+     */
     public SubscriptionOptions withAckDeadline(Duration deadline) {
         return new SubscriptionOptions(ordering, deadline, minimumBackoff, deadLetterTopic, maxDeliveryAttempts);
     }
 
-    /** The same with a retry policy, whose longest pause is ten times its shortest one. */
+    /**
+     * Returns a copy of these options with a retry policy.
+     *
+     * @param backoff the minimum backoff, up to 60 seconds; the maximum backoff is ten times as long
+     */
     public SubscriptionOptions withRetryPolicy(Duration backoff) {
         return new SubscriptionOptions(ordering, ackDeadline, backoff, deadLetterTopic, maxDeliveryAttempts);
     }
 
-    /** The same with a dead-letter policy; the topic must exist. */
+    /**
+     * Returns a copy of these options with a dead-letter policy.
+     *
+     * @param topic the dead-letter topic, which must exist when the subscription is created
+     * @param attempts the maximum number of delivery attempts, 5 to 100
+     */
     public SubscriptionOptions withDeadLetterTopic(String topic, int attempts) {
         return new SubscriptionOptions(ordering, ackDeadline, minimumBackoff, topic, attempts);
     }

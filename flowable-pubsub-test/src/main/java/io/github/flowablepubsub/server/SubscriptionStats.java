@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.server;
 
 /**
- * Counts of one subscription of {@link PubSubServer} since its creation.
+ * A snapshot of the counters of one subscription of a {@link PubSubServer}. Totals count from its creation.
  *
  * @param backlog messages that wait for delivery now
  * @param outstanding messages that are delivered and not acked now
@@ -10,7 +10,7 @@ package io.github.flowablepubsub.server;
  * @param acks acks that took effect
  * @param ignoredAcks acks without effect: of an ack id that had expired or was acked before, or lost by
  *     {@link PubSubServer#loseAcks}
- * @param nacks messages given back by a client with an ack deadline of zero
+ * @param nacks messages that a client nacked, by setting an ack deadline of zero
  * @param expirations messages whose ack deadline ran out
  * @param deadLettered messages forwarded to the dead-letter topic
  * @param openStreams streaming pulls that are open now

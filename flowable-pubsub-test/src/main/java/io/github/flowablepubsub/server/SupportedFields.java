@@ -7,7 +7,7 @@ import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.Topic;
 import java.util.Set;
 
-/** Which settings of topics and subscriptions are served; all others are refused rather than ignored. */
+/** The settings of topics and subscriptions that this server supports. All others are refused rather than ignored. */
 final class SupportedFields {
 
     private static final Set<String> TOPIC = Set.of("name", "labels");
@@ -39,7 +39,7 @@ final class SupportedFields {
 
     static void require(Subscription subscription) {
         Subscription.Builder rest = subscription.toBuilder();
-        // Clients send the explicit default of it, which asks for nothing.
+        // Clients send an empty push config for pull subscriptions, so accept that.
         if (rest.getPushConfig().equals(PushConfig.getDefaultInstance())) {
             rest.clearPushConfig();
         }

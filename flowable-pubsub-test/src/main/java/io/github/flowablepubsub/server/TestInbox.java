@@ -6,10 +6,22 @@ import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** A test's view of the inbox. {@link PubSubTopic} provides it as a bean, and {@link PubSubExtension} without Spring. */
+/**
+ * A test's view of the inbox, which waits for the outcome of messages and resets the tables. {@link PubSubTopic}
+ * provides it as a bean, and {@link PubSubExtension} without Spring. Immutable.
+ *
+ * <p>Messages are delivered on other threads, so a test must commit its process instances and must not be
+ * transactional.
+ *
+ * <pre>{@code
+ * runtimeService.startProcessInstanceByKey("order", Map.of("orderId", "4711"));
+ * String id = pubSub.publish("orders", "{\"orderId\": \"4711\"}");
+ * assertEquals("DONE", inbox.awaitOutcome(id).state());
+ * }</pre>
+ */
 public final class TestInbox {
 
-    /** Longer than the relay waits before it tries a locked key again. */
+    /** The first pause of a reset: longer than the relay waits before it tries a locked key again. */
     private static final Duration FIRST_PAUSE = Duration.ofMillis(300);
 
     private static final Duration LAST_PAUSE = Duration.ofSeconds(20);
@@ -19,7 +31,12 @@ public final class TestInbox {
     private final Duration timeout;
     private final @Nullable String channelKey;
 
-    /** For the engine that uses this server and this database. Waits for up to 30 seconds. */
+    /**
+     * Creates a view of the inbox with a timeout of 30 seconds.
+     *
+     * @param server the server that the engine consumes from
+     * @param database the engine's data source
+     */
     public TestInbox(PubSubServer server, DataSource database) {
         this(server, new InboxTables(database), Duration.ofSeconds(30), null);
     }
@@ -31,29 +48,39 @@ public final class TestInbox {
         this.channelKey = channelKey;
     }
 
-    /** A copy that waits for so long. */
+    /** Returns a copy of this view whose {@code await} methods have the given timeout. */
     public TestInbox withTimeout(Duration timeout) {
         return new TestInbox(server, tables, timeout, channelKey);
     }
 
-    /** A copy that awaits the outcome in one channel, for a topic that several channels subscribe to. */
+    /**
+     * Returns a copy of this view that awaits outcomes in one channel only, for a topic that several channels subscribe
+     * to.
+     */
     public TestInbox withChannel(String channelKey) {
         return new TestInbox(server, tables, timeout, channelKey);
     }
 
     /**
-     * Waits until the message is delivered, waiting, parked or discarded.
+     * Blocks until a message is {@code DONE}, {@code WAITING}, {@code PARKED} or {@code DISCARDED}, and returns that
+     * outcome.
      *
+     * @param messageId the Pub/Sub message id, as {@link PubSubServer#publish(String, String)} returns it
      * @throws AssertionError after the timeout, with the last error of a delivery that is being retried
+     * @throws IllegalStateException if the inbox table can't be read, or the thread is interrupted
      */
     public MessageOutcome awaitOutcome(String messageId) {
         return waitFor(messageId, "an outcome", outcome -> !outcome.state().equals("OPEN"));
     }
 
     /**
-     * Waits until the message is in this state, such as {@code DONE}.
+     * Blocks until a message is in the given state, and returns that outcome. It polls, so it can miss a short-lived
+     * state.
      *
-     * @throws AssertionError after the timeout, with the state that it is in
+     * @param messageId the Pub/Sub message id, as {@link PubSubServer#publish(String, String)} returns it
+     * @param state {@code OPEN}, {@code WAITING}, {@code PARKED}, {@code DONE} or {@code DISCARDED}
+     * @throws AssertionError after the timeout, with the message's actual state
+     * @throws IllegalStateException if the inbox table can't be read, or the thread is interrupted
      */
     public MessageOutcome awaitState(String messageId, String state) {
         return waitFor(messageId, "state " + state, outcome -> outcome.state().equals(state));
@@ -74,11 +101,15 @@ public final class TestInbox {
                         "Message " + messageId + " has not reached " + what + " within " + timeout + ": " + found));
     }
 
-    /** Removes all messages from the server, all rows from the plugin's tables, and the dead-letter jobs of parked messages. Process instances stay. */
+    /**
+     * Removes all messages from the server, all rows from the plugin's tables, and the dead-letter jobs of parked
+     * messages. Blocks until the tables stay empty. Process instances and deployments stay.
+     *
+     * @throws IllegalStateException if the tables can't be emptied, or something keeps publishing
+     */
     public void reset() {
         server.reset();
-        // The relay restores the lock row of each key that it has queued, so those rows go after it has found nothing
-        // to do.
+        // The relay recreates the lock row of each key that it has queued, so delete those rows once it is idle.
         boolean empty = tables.deleteAllButLocks() && tables.deleteAll();
         for (Duration pause = FIRST_PAUSE; !empty; pause = pause.multipliedBy(2)) {
             if (pause.compareTo(LAST_PAUSE) > 0) {

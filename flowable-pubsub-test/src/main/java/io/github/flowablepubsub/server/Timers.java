@@ -8,7 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The server's own threads: they send on the streams and watch the ack deadlines. */
+/** The server's own threads, which send on the streams and expire ack deadlines. */
 final class Timers implements Executor, AutoCloseable {
 
     private static final int THREADS = 2;
@@ -17,7 +17,7 @@ final class Timers implements Executor, AutoCloseable {
     private final ScheduledThreadPoolExecutor pool;
 
     Timers(Runnable sweep) {
-        // Work that comes in after close belongs to calls that are being cancelled: nothing is left to do.
+        // Discard tasks submitted after close: they belong to calls that are being cancelled.
         pool = new ScheduledThreadPoolExecutor(THREADS, threads(), new ThreadPoolExecutor.DiscardPolicy());
         pool.setRemoveOnCancelPolicy(true);
         long interval = SWEEP_INTERVAL.toMillis();
@@ -29,7 +29,7 @@ final class Timers implements Executor, AutoCloseable {
         pool.execute(reporting(task));
     }
 
-    /** Runs the task once after the delay; it must bear running late, or never after close. */
+    /** Runs the task once after the delay. It may run late, or never if the server is closed. */
     void after(Duration delay, Runnable task) {
         var unused = pool.schedule(reporting(task), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -39,7 +39,7 @@ final class Timers implements Executor, AutoCloseable {
         pool.shutdownNow();
     }
 
-    /** A pool swallows exceptions, and a sweep that failed once would never run again. */
+    /** Wraps a task to report its exception. The pool would swallow it, and never run a failed periodic task again. */
     private static Runnable reporting(Runnable task) {
         return () -> {
             try {

@@ -1,6 +1,6 @@
 /**
- * A small Google Pub/Sub in this process, for tests and demos: gRPC calls of any Pub/Sub client come in, messages of the
- * subscriptions go out. State lives in memory and ends with the server.
+ * An in-memory Google Pub/Sub server for tests and demos, which any Pub/Sub client can call over gRPC, and test support
+ * for the inbox. All state ends with the server.
  */
 @org.jspecify.annotations.NullMarked
 package io.github.flowablepubsub.server;
