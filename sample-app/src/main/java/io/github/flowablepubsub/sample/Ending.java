@@ -4,27 +4,29 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How everything must end, filled while the story goes on. Confined to its thread. */
+/**
+ * The expected final state of all messages and orders, collected while the story runs. Confined to the story's thread.
+ */
 final class Ending {
 
     /**
-     * How a message must end.
+     * The expected final state of a message.
      *
-     * @param duplicates how often it was delivered once more
-     * @param words what happened to it
+     * @param duplicates how often it was redelivered
+     * @param words what happened to it, for the report
      */
     record OfMessage(String messageId, String state, @Nullable String reason, int duplicates, String words) {}
 
     /**
-     * How an order must end.
+     * The expected final state of an order.
      *
-     * @param positionen on its one invoice; null for an order that has none
+     * @param positionen line items on its one invoice; null if it has no invoice
      * @param progress whether it has ended, is open, or was never placed here
-     * @param words what happened to it
+     * @param words what happened to it, for the report
      */
     record OfOrder(String auftragId, @Nullable Integer positionen, Progress progress, String words) {}
 
-    /** Where an order's process is. */
+    /** Whether an order's process was never started, is running, or has ended. */
     enum Progress {
         NONE,
         OPEN,
@@ -55,7 +57,7 @@ final class Ending {
         orders.add(new OfOrder(auftragId, null, Progress.OPEN, words));
     }
 
-    /** Something on the way was not as it should be. */
+    /** Records an unexpected observation made while the story runs. */
     void deviation(String what) {
         deviations.add(what);
     }

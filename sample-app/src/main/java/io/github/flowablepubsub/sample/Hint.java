@@ -2,9 +2,9 @@ package io.github.flowablepubsub.sample;
 
 import java.util.List;
 
-/** Something else to look at while the app stays up. A bean. */
+/** A bean that adds lines, such as a URL, to what the sample prints when it stays up after the story. */
 public interface Hint {
 
-    /** Lines for the terminal, without the margin. */
+    /** Returns the lines to print, without indentation. */
     List<String> lines();
 }

@@ -5,11 +5,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** The inbox table as an operator sees and repairs it: plain SQL. */
+/** Reads and repairs the inbox table with plain SQL, as an operator would. */
 @Component
 class Inbox {
 
-    /** One message. */
     record Message(
             long id,
             @Nullable String event,
@@ -20,7 +19,7 @@ class Inbox {
             int duplicates,
             @Nullable String error) {
 
-        /** Nothing happens to it any more by itself. */
+        /** Returns whether the message stays in its state unless an operator acts. */
         boolean isSettled() {
             return !state.equals("OPEN") && !state.equals("WAITING");
         }
@@ -53,7 +52,7 @@ class Inbox {
                 .single();
     }
 
-    /** The repair of the manual: look at this message once more. Returns the SQL. */
+    /** Retries a message with the SQL statement from the documentation, and returns that statement. */
     String reopen(Message message) {
         String sql = "UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP"
                 + " WHERE ID_ = " + message.id();

@@ -4,15 +4,15 @@ import java.util.Optional;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Table {@code rechnung}: at most one invoice per order, however often the step runs; it counts how often. */
+/** The table {@code rechnung}, which holds one invoice per order and counts how often the invoicing step ran. */
 @Component
 class Invoices {
 
     /**
-     * One invoice.
+     * The invoice of one order.
      *
-     * @param positionen as the service provider reported them
-     * @param aufrufe how often the step was committed
+     * @param positionen line items, as the service provider reported them
+     * @param aufrufe how often the invoicing step was committed
      */
     record Invoice(int positionen, int aufrufe) {}
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Compares what is with what should be, strictly. */
+/** Compares the actual state of messages and orders with the expected one. */
 @Component
 class Judge {
 
@@ -23,7 +23,7 @@ class Judge {
         this.surroundings = surroundings;
     }
 
-    /** Everything that is not as it should be; empty when all is well. */
+    /** Returns every difference from the expected ending; empty if there is none. */
     List<String> deviations(Ending ending) {
         List<String> all = new ArrayList<>(ending.deviations());
         ending.messages().forEach(expected -> message(expected, all));

@@ -7,7 +7,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** The one who may look at the inbox and repair it. Without a password in the settings, one is made up at each start. */
+/**
+ * The user who may view and repair the inbox. If no password is configured, a random one is generated at each start.
+ */
 @Component
 @Order(0)
 class Operator implements Hint {

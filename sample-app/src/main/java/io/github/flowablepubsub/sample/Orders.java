@@ -8,7 +8,7 @@ import org.flowable.engine.runtime.Execution;
 import org.flowable.engine.runtime.ProcessInstance;
 import org.springframework.stereotype.Component;
 
-/** The orders' processes. */
+/** Starts, queries and modifies the process instances of orders. */
 @Component
 class Orders {
 
@@ -29,7 +29,7 @@ class Orders {
         runtime.startProcessInstanceByKey(PROCESS, auftragId, Map.of("auftragId", auftragId, "positionen", positionen));
     }
 
-    /** Tokens that wait for the completion of this order. */
+    /** Returns the tokens that wait for the completion of an order. */
     List<Execution> waiting(String auftragId) {
         return runtime.createExecutionQuery()
                 .processInstanceBusinessKey(auftragId, true)
@@ -37,7 +37,7 @@ class Orders {
                 .list();
     }
 
-    /** What the operator does to hand an order over again: the token that waits stays, a second one comes. */
+    /** Hands an order over again, as an operator might. The waiting token stays, so the order gets a second one. */
     void handOverAgain(String auftragId) {
         runtime.createChangeActivityStateBuilder()
                 .processInstanceId(instance(auftragId).getId())
@@ -45,7 +45,7 @@ class Orders {
                 .changeState();
     }
 
-    /** The repair: of all tokens that wait, one is left. */
+    /** Repairs an order by merging its waiting tokens into one. */
     void mergeTokens(String auftragId) {
         List<String> tokens = waiting(auftragId).stream().map(Execution::getId).toList();
         runtime.createChangeActivityStateBuilder()

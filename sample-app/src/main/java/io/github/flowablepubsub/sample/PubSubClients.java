@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
-/** Google's own clients, for the same endpoint and with the same credentials as the channel's. */
+/** Builds Google's own clients, with the same endpoint and credentials as the channel. */
 @Component
 class PubSubClients {
 

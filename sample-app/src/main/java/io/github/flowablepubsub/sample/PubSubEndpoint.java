@@ -11,9 +11,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Decides where Pub/Sub is: at the emulator or in the project that is configured, else in a server in this process. The
- * channel and the service provider then read the same two properties. {@code GOOGLE_CLOUD_PROJECT} alone, which many have
- * in their shell, does not make the sample publish to a real project.
+ * Selects the Pub/Sub to use: the configured emulator or project, or else a server in this process. The channel and the
+ * service provider then read the same two properties. {@code GOOGLE_CLOUD_PROJECT} alone, which many shells have set,
+ * does not make the sample publish to a real project.
  */
 final class PubSubEndpoint implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -31,7 +31,7 @@ final class PubSubEndpoint implements ApplicationContextInitializer<Configurable
                 first(environment, PROJECT, "spring.cloud.gcp.pubsub.project-id", "spring.cloud.gcp.project-id");
         if (emulator == null && project == null) {
             PubSubServer server = PubSubServer.start();
-            // The context closes it, after everything that uses it.
+            // As a bean, the server is closed after everything that uses it.
             ((GenericApplicationContext) context).registerBean(PubSubServer.class, () -> server);
             emulator = server.endpoint();
         }

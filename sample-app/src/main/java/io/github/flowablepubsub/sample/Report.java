@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** What the user sees before and after the story, on the terminal. ASCII, as not every terminal has more. */
+/** Prints the terminal output before and after the story, in ASCII, which every terminal can show. */
 @Component
 class Report {
 
@@ -47,7 +47,7 @@ class Report {
         }
     }
 
-    /** For those who stay. */
+    /** Prints the addresses for inspecting the application while it stays up. */
     void look() {
         out.printf("%nThe app stays up for a look; Ctrl+C stops it.%n%n");
         out.printf("    Health    %s%n", surroundings.healthUrl());

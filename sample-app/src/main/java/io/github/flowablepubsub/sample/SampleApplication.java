@@ -6,17 +6,19 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Starts the app, which tells its story once and then stays up for a look, or stops when {@code SAMPLE_EXIT=true}. */
+/**
+ * The sample application. It runs its story once, and then stays up for inspection, or exits if
+ * {@code SAMPLE_EXIT=true}.
+ */
 @SpringBootApplication
 @EnableConfigurationProperties(SampleProperties.class)
 public class SampleApplication {
 
-    /** The app, ready to run; tests use it as well. */
+    /** Returns the configured application builder, which tests use as well. */
     static SpringApplicationBuilder builder() {
         return new SpringApplicationBuilder(SampleApplication.class).initializers(new PubSubEndpoint());
     }
 
-    /** Runs it. */
     public static void main(String[] args) {
         // With AUTO_SERVER=TRUE, H2 would otherwise listen on all interfaces.
         System.getProperties().putIfAbsent("h2.bindAddress", "127.0.0.1");

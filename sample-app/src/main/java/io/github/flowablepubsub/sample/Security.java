@@ -13,11 +13,11 @@ import org.springframework.security.web.context.HttpSessionSecurityContextReposi
 import org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher;
 import org.springframework.security.web.util.matcher.RequestMatcher;
 
-/** Health is open, the inbox wants its operator, and nothing else is served. */
+/** Leaves health open, requires a login for the inbox, and denies all other requests. */
 @Configuration(proxyBeanMethods = false)
 class Security {
 
-    /** Whoever has it may discard messages, and deliver them to any process. */
+    /** The role that may discard messages, and deliver them to any process. */
     private static final String OPERATOR = "OPERATOR";
 
     private static final String READER = "READER";

@@ -19,8 +19,8 @@ import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * The simulated service provider ("Dienstleister"), with Google's own client: it consumes orders, and publishes that they are
- * completed, at once and often before the process waits for it, unless the story wants to decide when.
+ * The simulated service provider ("Dienstleister"), built on Google's own client. It consumes orders and publishes
+ * their completion at once, often before the process waits for it, unless the story controls the timing.
  */
 @Component
 class ServiceProvider implements DisposableBean {
@@ -34,7 +34,9 @@ class ServiceProvider implements DisposableBean {
     private final Map<String, ApiFuture<String>> answers = new ConcurrentHashMap<>();
 
     /**
-     * @param topicAndSubscription only to be created before
+     * Connects the provider to Pub/Sub.
+     *
+     * @param topicAndSubscription unused; injected so that the topics and subscriptions are created first
      */
     ServiceProvider(
             PubSubClients clients,
@@ -59,7 +61,7 @@ class ServiceProvider implements DisposableBean {
         }
     }
 
-    /** From now on only {@link #complete} answers this order. */
+    /** Stops the automatic completion of an order, so that only {@link #complete} answers it. */
     void keepQuietAbout(String auftragId) {
         answeredByTheStory.add(auftragId);
     }
@@ -74,7 +76,7 @@ class ServiceProvider implements DisposableBean {
         return await(publish(text));
     }
 
-    /** Passes on an order of its own that is in a file, and returns its message id. */
+    /** Publishes an order that only refers to its file, and returns the message id. */
     String order(String auftragId, String file) {
         return await(largeOrders.publish(PubsubMessage.newBuilder()
                 .putAttributes("auftragId", auftragId)
@@ -82,7 +84,7 @@ class ServiceProvider implements DisposableBean {
                 .build()));
     }
 
-    /** Message id of the answer to an order, once it was handed over. */
+    /** Returns the message id of an order's automatic completion; empty until the provider has received the order. */
     Optional<String> answerTo(String auftragId) {
         return Optional.ofNullable(answers.get(auftragId)).map(ServiceProvider::await);
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** What the chapters of the story have in common: they wait, and they say what they see. Used by one thread. */
+/** The helpers with which the story's chapters wait for results and print them. Used by one thread. */
 @Component
 class Stage {
 
@@ -56,7 +56,7 @@ class Stage {
         out.printf("    " + text + "%n", values);
     }
 
-    /** Waits for the end of all that still goes on. */
+    /** Waits until all messages are settled and acked, and all expected invoices are written. */
     void end() {
         out.printf("%n    Waiting for the last messages to come to their end ...%n");
         for (Ending.OfMessage expected : ending.messages()) {
@@ -81,7 +81,10 @@ class Stage {
                 .orElseThrow();
     }
 
-    /** Waits for a state, or another from which this can't come any more: that is a deviation. */
+    /**
+     * Waits until a message reaches the given state or settles in another. An unexpected state or reason is recorded as
+     * a deviation.
+     */
     Inbox.Message awaitMessage(String messageId, String state, @Nullable String reason) {
         Inbox.Message found = watch.until(
                         "message " + messageId + " to be " + state,
@@ -137,7 +140,7 @@ class Stage {
         watch.until("all messages to be acked", deadline, surroundings::unacked, count -> count == 0);
     }
 
-    /** Says that an order is open, after a look. */
+    /** Prints whether an order is still open, and records a deviation if it is not. */
     void sayOpen(String order) {
         int tokens = orders.waiting(order).size();
         boolean open = orders.isRunning(order) && invoices.find(order).isEmpty();
@@ -147,7 +150,7 @@ class Stage {
         }
     }
 
-    /** Whoever repairs must know which tokens there are. */
+    /** Checks that a parked message's error names every waiting token, which an operator needs for the repair. */
     void checkNamesTokens(Inbox.Message message, String order) {
         String error = Objects.requireNonNullElse(message.error(), "");
         orders.waiting(order).stream()

@@ -32,17 +32,17 @@ class Story {
     }
 
     /**
-     * Plays all chapters.
+     * Plays all chapters of the story.
      *
-     * @param deadline as {@link System#nanoTime()}
-     * @throws Watch.NotInTime when something does not come
+     * @param deadline the {@link System#nanoTime()} by which the story must end
+     * @throws Watch.NotInTime if an awaited result misses the deadline
      */
     void play(Ending ending, long deadline) {
         String order = surroundings.orderPrefix();
         stage.begin(ending, deadline);
         twice(ending, order + "1001");
         unknownOrder(ending, order + "9999");
-        // Started early, so that it becomes overdue during the other chapters.
+        // Start this order early, so that it becomes overdue during the other chapters.
         provider.keepQuietAbout(order + "3001");
         orders.start(order + "3001", 120);
         allGoesWell(ending, order + "1002", order + "1003", order + "1004");
@@ -78,7 +78,7 @@ class Story {
         }
     }
 
-    /** A service can't be asked to deliver an acked message again. */
+    /** Publishes a completion a second time, because real Pub/Sub can't be asked to redeliver an acked message. */
     private void publishAgain(Ending ending, String order) {
         String again = provider.complete(order, 3000);
         ending.parked(again, "NO_MATCH", "same text again, order is through");
@@ -176,7 +176,7 @@ class Story {
         stage.say("The completion is parked: message %s in FLW_PUBSUB_INBOX, and a dead-letter job.", message);
     }
 
-    /** Returns the message id of the completion. */
+    /** Starts an order, gives it a second waiting token, and publishes its completion. Returns the message id. */
     private String completeWithTwoTokens(String order, int positionen) {
         provider.keepQuietAbout(order);
         orders.start(order, positionen);

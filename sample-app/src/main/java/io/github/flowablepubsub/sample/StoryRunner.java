@@ -49,7 +49,7 @@ class StoryRunner implements ExitCodeGenerator {
         }
     }
 
-    /** 0 when everything ended exactly as it should, else 1. */
+    /** Returns 0 if the story ended exactly as expected, otherwise 1. */
     @Override
     public int getExitCode() {
         return exitCode;

@@ -8,7 +8,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** What the story is played on. */
+/** Describes the Pub/Sub, database and engine on which the sample runs. */
 @Component
 class Surroundings {
 
@@ -22,22 +22,22 @@ class Surroundings {
         this.engine = Objects.requireNonNullElse(management.getProperties().get("schema.version"), "?");
     }
 
-    /** Pub/Sub in this process, when no other is configured. */
+    /** Returns the in-process Pub/Sub server; empty if an emulator or a project is configured. */
     Optional<PubSubServer> server() {
         return server;
     }
 
-    /** Messages that Pub/Sub would deliver again; known for the server in this process only. */
+    /** Returns the number of unacked messages; always 0 unless the server runs in this process. */
     int unacked() {
         return server.map(s -> s.unacked(subscription())).orElse(0);
     }
 
-    /** Nothing is left from an earlier run. */
+    /** Returns whether Pub/Sub and the database are both in memory, so that nothing is left from an earlier run. */
     boolean fresh() {
         return server.isPresent() && database().startsWith("jdbc:h2:mem:");
     }
 
-    /** Order numbers begin with it, so that runs on a database that stays do not meet. */
+    /** Returns the prefix of order numbers, which keeps runs on a persistent database apart. */
     String orderPrefix() {
         return fresh() ? "A-" : "A" + Long.toString(System.currentTimeMillis() / 1000, Character.MAX_RADIX) + "-";
     }
@@ -51,7 +51,7 @@ class Surroundings {
         return emulator == null ? "Google Cloud, " + project : "emulator " + emulator + ", " + project;
     }
 
-    /** Without what follows the name: it may hold a password. */
+    /** Returns the JDBC URL without its parameters, which may hold a password. */
     String database() {
         return property("spring.datasource.url").replaceFirst("[?;].*", "");
     }

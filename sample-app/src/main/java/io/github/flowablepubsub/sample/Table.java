@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Aligned columns for a terminal; numbers to the right. */
+/** Formats a table for the terminal, with numbers aligned to the right. */
 final class Table {
 
     private final String[] headers;
@@ -14,7 +14,6 @@ final class Table {
         this.headers = headers;
     }
 
-    /** Adds a row. */
     void row(Object... cells) {
         if (cells.length != headers.length) {
             throw new IllegalArgumentException(cells.length + " cells for " + headers.length + " columns");
@@ -22,7 +21,7 @@ final class Table {
         rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
     }
 
-    /** The table, each line with its end. */
+    /** Returns the formatted table, with a line separator after each row. */
     String print() {
         int[] widths = new int[headers.length];
         for (int i = 0; i < widths.length; i++) {

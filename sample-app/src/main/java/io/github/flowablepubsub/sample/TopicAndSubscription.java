@@ -13,7 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Creates topics and subscriptions when they are missing and this app may. A bean is made before any consumer starts. */
+/**
+ * Creates missing topics and subscriptions, if the application is allowed to. As a bean, it runs before any consumer
+ * starts.
+ */
 @Component
 class TopicAndSubscription {
 

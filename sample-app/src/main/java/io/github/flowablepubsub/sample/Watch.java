@@ -10,14 +10,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
-/** Waits until something is as it should be: looks again whenever the plugin tells of a message, and now and then anyway. */
+/** Waits for a condition, checking it again after every inbox event and at short intervals. */
 @Component
 class Watch implements InboxListener {
 
-    /** For what no event tells: tokens, invoices, duplicates, messages that begin to wait. */
+    /**
+     * The polling interval for changes that cause no event: tokens, invoices, duplicates, and messages that begin to
+     * wait.
+     */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
-    /** Something was not as it should be in time; the message says what. */
+    /** Thrown when an awaited condition misses its deadline; the message names the condition. */
     static final class NotInTime extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -42,11 +45,11 @@ class Watch implements InboxListener {
     }
 
     /**
-     * Waits.
+     * Polls a value until it meets a condition, and returns it.
      *
-     * @param what for the report, when it does not come
+     * @param what describes the condition, for the report of a timeout
      * @param deadline as {@link System#nanoTime()}
-     * @throws NotInTime when the deadline is over
+     * @throws NotInTime if the deadline passes
      */
     <T> T until(String what, long deadline, Supplier<T> look, Predicate<? super T> done) {
         while (true) {

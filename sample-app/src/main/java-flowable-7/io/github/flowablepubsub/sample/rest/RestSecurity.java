@@ -12,13 +12,13 @@ import org.springframework.security.config.http.SessionCreationPolicy;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher;
 
-/** The process REST API wants the operator, too. */
+/** Requires a login for Flowable's process REST API. */
 @Configuration(proxyBeanMethods = false)
 class RestSecurity {
 
     /**
-     * For programs, which send the password each time. The realm is its own: a browser that knows the password for the inbox
-     * does not send it here, where other sites could use that.
+     * Secures the API with stateless basic authentication. It has its own realm, so that a browser does not send the
+     * inbox password here, where other sites could exploit it.
      */
     @Bean
     @Order(0)

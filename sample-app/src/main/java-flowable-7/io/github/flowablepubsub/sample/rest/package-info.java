@@ -1,8 +1,6 @@
 /**
- * Flowable's process REST API, closed but for one user; for Flowable's Admin UI.
- *
- * <p>Comes in: requests. Goes out: who may call what, and a hint on the terminal. In the build with
- * Flowable 7.2 only, with which it was tried.
+ * Secures Flowable's process REST API for the Admin UI, and prints its address on the terminal. Only part of the build
+ * with Flowable 7.2, with which it was tested.
  */
 @NullMarked
 package io.github.flowablepubsub.sample.rest;

@@ -37,7 +37,7 @@ public final class Comparison implements AutoCloseable {
     private static final String DATABASE = "mem:comparison;LOCK_TIMEOUT=10000";
     private static final String DEAD_LETTERS = "dead-letters";
 
-    /** Ten seconds in production. */
+    /** The minimum backoff of the subscriptions' retry policy; stands for ten seconds in production. */
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     private static final int DELIVERY_ATTEMPTS = 10;
@@ -48,7 +48,7 @@ public final class Comparison implements AutoCloseable {
     private final PubSubServer pubSub = PubSubServer.start();
     private final PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(
             OrderApp.settings(pubSub.endpoint()).setSubscriberEnabled(false).setRelayEnabled(false));
-    /** Starts the orders, as a second node. */
+    /** A second engine node, which only starts orders and reads their results. */
     private final ProcessEngine engine = OrderApp.engine("jdbc:h2:" + DATABASE + ";DB_CLOSE_DELAY=-1", plugin);
 
     private Server database = Server.createTcpServer("-tcpPort", "0").start();
@@ -102,7 +102,7 @@ public final class Comparison implements AutoCloseable {
                 .formatted(name, ack);
     }
 
-    /** Prints the table. */
+    /** Runs the comparison and prints its table. */
     public static void main(String[] args) throws IOException, SQLException, InterruptedException {
         logErrors();
         System.out.println(
@@ -112,7 +112,7 @@ public final class Comparison implements AutoCloseable {
         System.exit(0);
     }
 
-    /** Returns the table, in Markdown. */
+    /** Runs the comparison and returns its table in Markdown. */
     static String run() throws IOException, SQLException, InterruptedException {
         try (Comparison comparison = new Comparison()) {
             comparison.killApp();
@@ -122,7 +122,7 @@ public final class Comparison implements AutoCloseable {
         }
     }
 
-    /** Below that the client library and the receivers tell much. */
+    /** Limits logging to errors, because the client library and the receivers are verbose below that level. */
     static void logErrors() {
         LoggingSystem.get(Comparison.class.getClassLoader())
                 .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
@@ -217,7 +217,7 @@ public final class Comparison implements AutoCloseable {
                         "auftrag", order, Map.of("auftragId", order, "teile", parts, "rechnungen", 0));
     }
 
-    /** What an operator does who thinks that an order was not handed over: now a second token comes to wait. */
+    /** Hands an order over again, as an operator who believes it was lost would. A second token then waits. */
     private void handOverAgain(String order) {
         RuntimeService runtime = engine.getRuntimeService();
         runtime.createChangeActivityStateBuilder()
@@ -244,7 +244,7 @@ public final class Comparison implements AutoCloseable {
         return "{\"auftragId\": \"" + order + "\"}";
     }
 
-    /** What became of the orders, and of a message that is left although they are invoiced. */
+    /** Returns one table cell: how often the orders were invoiced, and where any leftover message is. */
     private String outcome(Way way, Fault fault) {
         IntSummaryStatistics invoices = engine
                 .getHistoryService()
@@ -265,7 +265,10 @@ public final class Comparison implements AutoCloseable {
         return message.isEmpty() ? "LOST" : message;
     }
 
-    /** Where a message is that did not reach its order, besides those that should not. */
+    /**
+     * Returns where an undelivered message ended up, ignoring {@code others} that are not meant to be delivered; empty
+     * if there is none.
+     */
     private String messageLeft(String subscription, int others) {
         SubscriptionStats stats = pubSub.stats(subscription);
         if (stats.deadLettered() > others) {
@@ -285,7 +288,7 @@ public final class Comparison implements AutoCloseable {
                 .size();
     }
 
-    /** The table, as soon as it has not changed for a while. */
+    /** Returns the result table once it has stopped changing for a few seconds. */
     private String settledTable() throws InterruptedException {
         String table = table();
         for (int same = 0; same < SETTLED_SECONDS; same++) {

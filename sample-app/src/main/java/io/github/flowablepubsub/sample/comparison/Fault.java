@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.sample.comparison;
 
-/** What goes wrong. */
+/** The faults that the comparison puts each receiver through. */
 enum Fault {
     KILLED("The app is killed in the middle of the message"),
     DATABASE_AWAY("The database is down for minutes"),
@@ -14,7 +14,7 @@ enum Fault {
     STRANGERS("10 messages behind 100 for unknown orders", 100);
 
     final String title;
-    /** So many messages come before those that count. */
+    /** How many undeliverable messages are published before those whose outcome is measured. */
     final int before;
 
     Fault(String title) {
@@ -26,7 +26,7 @@ enum Fault {
         this.before = before;
     }
 
-    /** Name of the topic and of the subscription that a way has for this fault. */
+    /** Returns the name of the topic and subscription that a way uses for this fault. */
     String subscription(Way way) {
         return way + "." + this;
     }

@@ -19,15 +19,18 @@ import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 
-/** The app, in a JVM of its own: an engine, and for each way and fault a receiver with its own subscription. */
+/**
+ * The application under test, in its own JVM: an engine, and a receiver with its own subscription for each way and
+ * fault.
+ */
 public final class OrderApp {
 
-    /** Enough for all ways, so that none waits for another. */
+    /** The size of the connection pool: enough that no way waits for another. */
     private static final int CONNECTIONS = 50;
 
     private static final int CONNECTION_TIMEOUT_MILLIS = 2000;
 
-    /** The step "Rechnung stellen" hangs for orders that end so. */
+    /** The suffix of order ids for which the step "Rechnung stellen" hangs. */
     static final String HANGS = "-hangs";
 
     private static final CountDownLatch WAYS_IN_THE_MIDDLE = new CountDownLatch(Way.values().length);
@@ -51,7 +54,7 @@ public final class OrderApp {
             subscribe(args[0], fault.subscription(Way.NACK), Receivers.nack(process));
         }
         while (System.in.read() >= 0) {
-            // The comparison goes on.
+            // The comparison is still running while it keeps standard input open.
         }
         Runtime.getRuntime().halt(0);
     }

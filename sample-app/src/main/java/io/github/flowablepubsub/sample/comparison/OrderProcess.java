@@ -6,10 +6,10 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.engine.runtime.Execution;
 import org.springframework.boot.json.JsonParserFactory;
 
-/** Leads the process on that waits for a completion. The receivers that apps write themselves share it. */
+/** Triggers the process instance that waits for a completion. All hand-written receivers share it. */
 final class OrderProcess {
 
-    /** No process waits for this order's completion. */
+    /** Thrown when no process instance waits for the order's completion. */
     static final class NobodyWaits extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -20,7 +20,10 @@ final class OrderProcess {
         this.runtime = runtime;
     }
 
-    /** Throws if the message can't be read, or if not exactly one token waits for it. */
+    /**
+     * Delivers a completion to its order. Throws if the message can't be read, or unless exactly one token waits for
+     * it.
+     */
     void complete(PubsubMessage message) {
         Object order = JsonParserFactory.getJsonParser()
                 .parseMap(message.getData().toStringUtf8())

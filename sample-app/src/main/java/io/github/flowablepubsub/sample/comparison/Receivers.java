@@ -11,12 +11,12 @@ final class Receivers {
 
     private static final int TRIES = 30;
 
-    /** Ten seconds in production. */
+    /** The pause between retries in the callback; stands for ten seconds in production. */
     private static final int PAUSE_MILLIS = 200;
 
     private Receivers() {}
 
-    /** Acks whatever happens, so that a bad message can't block the subscription. */
+    /** Returns a receiver that acks whatever happens, so that a bad message can't block the subscription. */
     static MessageReceiver ackInCatch(OrderProcess process) {
         return (message, pubSub) -> {
             try {
@@ -29,7 +29,10 @@ final class Receivers {
         };
     }
 
-    /** Waits in the callback until the process waits, for five minutes. Other exceptions make the client library nack. */
+    /**
+     * Returns a receiver that retries in the callback, for what stands for five minutes, until the process waits. Other
+     * exceptions make the client library nack.
+     */
     static MessageReceiver retryInCallback(OrderProcess process) {
         return (message, pubSub) -> {
             for (int i = 0; i < TRIES; i++) {
@@ -59,7 +62,10 @@ final class Receivers {
         };
     }
 
-    /** Leaves the rest to the subscription's retry policy and dead-letter topic. */
+    /**
+     * Returns a receiver that nacks on failure, and leaves the rest to the subscription's retry policy and dead-letter
+     * topic.
+     */
     static MessageReceiver nack(OrderProcess process) {
         return (message, pubSub) -> {
             try {

@@ -15,12 +15,12 @@ enum Way {
         this.title = title;
     }
 
-    /** The others have a receiver of their own. */
+    /** Returns whether this way uses the plugin's channel, as opposed to a hand-written receiver. */
     boolean isChannel() {
         return this == AFTER_CORRELATION || this == AFTER_STORE;
     }
 
-    /** These two leave repeated and failed messages to Pub/Sub. */
+    /** Returns whether this way leaves retries and failed messages to Pub/Sub's retry policy and dead-letter topic. */
     boolean hasDeadLetterTopic() {
         return this == NACK || this == AFTER_CORRELATION;
     }

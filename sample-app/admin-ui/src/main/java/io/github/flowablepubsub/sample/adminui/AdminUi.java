@@ -3,11 +3,10 @@ package io.github.flowablepubsub.sample.adminui;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** Starts it; {@code application.yml} says where the sample is. */
+/** Starts Flowable's Admin UI; {@code application.yml} points it at the sample. */
 @SpringBootApplication
 public class AdminUi {
 
-    /** Runs it. */
     public static void main(String[] args) {
         SpringApplication.run(AdminUi.class, args);
     }

@@ -1,8 +1,4 @@
-/**
- * Flowable's Admin UI, put together from what Maven Central has, for a look at the sample.
- *
- * <p>Comes in: where the sample's REST API is. Goes out: web pages.
- */
+/** Flowable's Admin UI, assembled from artifacts on Maven Central, for inspecting the sample through its REST API. */
 @NullMarked
 package io.github.flowablepubsub.sample.adminui;
 
