@@ -466,6 +466,99 @@
               <failOnWarnings>true</failOnWarnings>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
+              <!--
+                Read internal types from the compiled classes, not from their sources. Javadoc 17 crashes on a signature
+                that names a member of a record whose source it finds but does not document.
+              -->
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+              <additionalOptions>
+                <additionalOption>-sourcepath '${project.build.outputDirectory}'</additionalOption>
+              </additionalOptions>
+              <!-- The top-level types in docs/api.md, and no others. PublishedJavadocTest compares the lists. -->
+              <sourceFileIncludes>
+                <include>**/channel/ApplicationDefaults.java</include>
+                <include>**/channel/BodyLimits.java</include>
+                <include>**/channel/ByteSize.java</include>
+                <include>**/channel/ClaimCheck.java</include>
+                <include>**/connection/DefaultCredentials.java</include>
+                <include>**/connection/PubSubConnection.java</include>
+                <include>**/delivery/FailureClassifier.java</include>
+                <include>**/delivery/StuckDelivery.java</include>
+                <include>**/engine/PubSubEngineConfigurator.java</include>
+                <include>**/engine/PubSubRuntime.java</include>
+                <include>**/engine/PubSubSettings.java</include>
+                <include>**/events/FlowablePubSubEvent.java</include>
+                <include>**/events/InboxEvent.java</include>
+                <include>**/events/InboxListener.java</include>
+                <include>**/events/Measures.java</include>
+                <include>**/events/Observers.java</include>
+                <include>**/events/Tracing.java</include>
+                <include>**/inbox/ArchiveHook.java</include>
+                <include>**/inbox/AuditEntry.java</include>
+                <include>**/inbox/ChannelId.java</include>
+                <include>**/inbox/ChannelPause.java</include>
+                <include>**/inbox/FailureKind.java</include>
+                <include>**/inbox/FinishedMessage.java</include>
+                <include>**/inbox/Hooks.java</include>
+                <include>**/inbox/InboxContent.java</include>
+                <include>**/inbox/InboxFilter.java</include>
+                <include>**/inbox/InboxGroups.java</include>
+                <include>**/inbox/InboxMessage.java</include>
+                <include>**/inbox/Incoming.java</include>
+                <include>**/inbox/Lane.java</include>
+                <include>**/inbox/MessageState.java</include>
+                <include>**/inbox/NewMessage.java</include>
+                <include>**/inbox/Payload.java</include>
+                <include>**/inbox/Reason.java</include>
+                <include>**/inbox/RetentionMapper.java</include>
+                <include>**/inbox/StoreHook.java</include>
+                <include>**/inbox/Subscription.java</include>
+                <include>**/inbox/WaitingInstance.java</include>
+                <include>**/mirror/MirrorSettings.java</include>
+                <include>**/operations/Diagnosis.java</include>
+                <include>**/operations/Diagram.java</include>
+                <include>**/operations/EditPreview.java</include>
+                <include>**/operations/InboxBulk.java</include>
+                <include>**/operations/InboxPage.java</include>
+                <include>**/operations/InstanceStatus.java</include>
+                <include>**/operations/PubSubInboxService.java</include>
+                <include>**/operations/RepairResult.java</include>
+                <include>**/operations/RetentionSettings.java</include>
+                <include>**/operations/Sends.java</include>
+                <include>**/operations/TableState.java</include>
+                <include>**/operations/Timeline.java</include>
+                <include>**/operations/Waits.java</include>
+                <include>**/relay/FailureClassifier.java</include>
+                <include>**/relay/RelaySettings.java</include>
+                <include>**/relay/RepairResult.java</include>
+                <include>**/server/HttpPublishing.java</include>
+                <include>**/server/MessageOutcome.java</include>
+                <include>**/server/PubSubExtension.java</include>
+                <include>**/server/PubSubServer.java</include>
+                <include>**/server/PubSubTopic.java</include>
+                <include>**/server/SubscriptionOptions.java</include>
+                <include>**/server/SubscriptionStats.java</include>
+                <include>**/server/TestInbox.java</include>
+                <include>**/starter/HealthProperties.java</include>
+                <include>**/starter/InboxEndpointAutoConfiguration.java</include>
+                <include>**/starter/PubSubAdminUiAutoConfiguration.java</include>
+                <include>**/starter/PubSubAutoConfiguration.java</include>
+                <include>**/starter/PubSubDisabledAutoConfiguration.java</include>
+                <include>**/starter/PubSubHealthAutoConfiguration.java</include>
+                <include>**/starter/PubSubMetricsAutoConfiguration.java</include>
+                <include>**/starter/PubSubProperties.java</include>
+                <include>**/starter/PubSubTracingAutoConfiguration.java</include>
+                <include>**/subscriber/ConsumerStatus.java</include>
+                <include>**/subscriber/PubSubConnection.java</include>
+                <!-- Gets no page: it supplies the comments of the methods that PubSubSettings inherits. -->
+                <include>**/engine/DeprecatedSettings.java</include>
+              </sourceFileIncludes>
             </configuration>
             <executions>
               <execution>
