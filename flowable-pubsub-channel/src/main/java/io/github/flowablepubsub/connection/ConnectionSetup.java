@@ -4,7 +4,7 @@ import io.github.flowablepubsub.Internal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The app's settings that {@link Connections} makes the connections of channels from. */
+/** The application-wide settings from which {@link Connections} builds each channel's connection. */
 @Internal
 public record ConnectionSetup(
         PubSubConnection app,

@@ -266,7 +266,7 @@ public final class DeadLetterJobs {
                 .stream()
                 .map(id -> Long.parseLong(id.substring(PREFIX.length())))
                 .toList();
-        // Both pages are complete only up to this id.
+        // Rows and jobs are paged separately, so compare only up to the id that both pages cover.
         long end = Math.min(
                 rows.size() < PAGE ? Long.MAX_VALUE : rows.get(PAGE - 1).id(),
                 jobs.size() < PAGE ? Long.MAX_VALUE : jobs.get(PAGE - 1));
