@@ -193,14 +193,12 @@ public record ChannelConfig(
                             min = "1",
                             max = "2147483647")
                     long maxOutstandingMessages,
-            @Property(
-                            "Bytes of outstanding messages of a subscription on each node, within its part of max-message-memory.")
+            @Property("Outstanding bytes of a subscription on each node, within its part of max-message-memory.")
                     ByteSize maxOutstandingBytes,
             @Property(value = "How long the client extends a message's ack deadline.", min = "PT0S", max = "P31D")
                     Duration maxAckExtension,
             @Property(
-                            value =
-                                    "Open and waiting messages above which pulling pauses, until half are left or none is open; 0: never.",
+                            value = "Open and waiting messages above which pulling pauses; 0: never.",
                             min = "0",
                             max = "2147483647")
                     long pauseAtBacklog,

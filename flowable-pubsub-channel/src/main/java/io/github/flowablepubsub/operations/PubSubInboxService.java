@@ -238,8 +238,9 @@ public final class PubSubInboxService {
      * ordering, correlation and deduplication keys in the transaction of the edit, and keeps its publish time. The
      * {@link #original} is kept, and a redelivery of it is still a duplicate.
      *
-     * @return {@link RepairResult.Refused} if the message is neither parked nor waiting, the channel can't read the new
-     *     content or would filter it out, or another message holds the resulting deduplication key
+     * @return {@link RepairResult.Done} with the state {@code OPEN}; or {@code DISCARDED} if the message now duplicates
+     *     another; or {@code PARKED} if it contradicts one with the same deduplication key. {@link RepairResult.Refused} if
+     *     the message is neither parked nor waiting, or the channel can't read the new content or would filter it out
      * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult editAndRetry(Seen seen, byte[] body, Map<String, String> attributes, String actor, String why) {

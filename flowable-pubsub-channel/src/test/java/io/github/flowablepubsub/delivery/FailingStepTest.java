@@ -19,11 +19,14 @@ import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps that fail after they have written, after a long time, or after the commit. */
+@Tag("one-transaction")
+@Tag("spring-boot")
 class FailingStepTest {
 
     private final List<InboxEvent> events = new CopyOnWriteArrayList<>();

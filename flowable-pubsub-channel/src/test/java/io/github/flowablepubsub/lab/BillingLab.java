@@ -3,7 +3,6 @@ package io.github.flowablepubsub.lab;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.flowablepubsub.crash.LogLines;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;

@@ -13,11 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edited message is ordered and deduplicated like a new one. */
+@Tag("one-at-a-time")
 class EditTest {
 
     private static final String BY_KEY = "{'deduplication': {'key': 'correlationKey'}}";

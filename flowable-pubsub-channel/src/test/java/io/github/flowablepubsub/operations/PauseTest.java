@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pause, or the time behind a parked message, costs no message. */
 @Tag("once")
+@Tag("always-somewhere")
+@Tag("extended")
+@Tag("spring-boot")
 class PauseTest {
 
     private static final String EXPIRING =

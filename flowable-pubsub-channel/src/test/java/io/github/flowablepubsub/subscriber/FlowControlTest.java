@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a node lets Pub/Sub send, and when it stops pulling. */
 @Tag("once")
+@Tag("nothing-stops-the-rest")
 class FlowControlTest {
 
     private static final long OF_A_256_MB_HEAP = 32 * 1024 * 1024;
