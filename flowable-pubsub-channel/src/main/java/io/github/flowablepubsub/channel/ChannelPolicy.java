@@ -3,6 +3,7 @@ package io.github.flowablepubsub.channel;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -119,7 +120,7 @@ public record ChannelPolicy(
             } catch (IllegalArgumentException e) {
                 return new TimeToLive(
                         timeToLive,
-                        "its attribute " + timeToLiveAttribute + " = " + Keys.text(Keys.printable(own), 80)
+                        "its attribute " + timeToLiveAttribute + " = " + Texts.storable(Texts.printable(own), 80)
                                 + " does not count, it must be a duration such as PT30S, PT5M or P7D, up to "
                                 + Durations.LONGEST);
             }

@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.channel;
 
+import io.github.flowablepubsub.support.LogLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.model.EventPayload;
 import org.slf4j.Logger;
@@ -14,11 +14,11 @@ import org.slf4j.event.Level;
 final class ChannelWarnings {
     private static final Logger log = LoggerFactory.getLogger(ChannelWarnings.class);
 
-    private final Set<String> checked = ConcurrentHashMap.newKeySet();
-    private final Set<String> hinted = ConcurrentHashMap.newKeySet();
+    private final LogLimit<String> checked = LogLimit.once();
+    private final LogLimit<String> hinted = LogLimit.once();
 
     void missingFields(RegisteredChannel channel, EventDefinitions.Known event, String messageId, String hint) {
-        log.atLevel(hinted.add(event.id()) ? Level.WARN : Level.DEBUG)
+        log.atLevel(hinted.allows(event.id()) ? Level.WARN : Level.DEBUG)
                 .log(
                         "Message {} of channel {} lacks fields of event {}: {}. Further such messages are logged at DEBUG",
                         messageId,
@@ -34,7 +34,7 @@ final class ChannelWarnings {
      * @param result the event after the application's beans, which may add fields
      */
     void checkOptions(RegisteredChannel channel, EventDefinitions.Known event, EventInstance result) {
-        if (!checked.add(event.id())) {
+        if (!checked.allows(event.id())) {
             return;
         }
         List<EventPayload> fields = new ArrayList<>(event.model().getPayload());

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.github.flowablepubsub.channel.Property.Text;
-import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.support.Texts;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -405,7 +405,7 @@ final class PropertyCheck {
 
     /** Formats an untrusted value as one line of limited length. */
     private static String printed(@Nullable Object value, int maxLength) {
-        return Keys.text(Keys.printable(String.valueOf(value)), maxLength);
+        return Texts.storable(Texts.printable(String.valueOf(value)), maxLength);
     }
 
     private static String lastName(String path) {

@@ -1,17 +1,16 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.inbox.DatabaseFailures;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Separates failures caused by a message's content from those of the JVM, the class path or the database. */
 final class ReadFailures {
-    private static final int MAX_CAUSES = 50;
+
     private static final int MAX_CAUSES_SHOWN = 5;
     private static final int MAX_TEXT = 900;
 
@@ -19,9 +18,7 @@ final class ReadFailures {
 
     /** Describes the failure, or throws it if the JVM, the class path or the database caused it. */
     static Reading.Unreadable unreadable(Throwable failure) {
-        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .toList();
+        List<Throwable> causes = Causes.chain(failure);
         String summary = "Reading failed with " + failure.getClass().getSimpleName()
                 + "; check the message against the channel's beans";
         for (Throwable cause : causes) {
@@ -42,8 +39,8 @@ final class ReadFailures {
                 .limit(MAX_CAUSES_SHOWN)
                 .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
                 .collect(Collectors.joining(", caused by "));
-        return new Reading.Unreadable(Keys.text(summary, MAX_TEXT)
+        return new Reading.Unreadable(Texts.storable(summary, MAX_TEXT)
                 + Reason.MESSAGES
-                + (details.isEmpty() ? "none" : Keys.text(details, MAX_TEXT)));
+                + (details.isEmpty() ? "none" : Texts.storable(details, MAX_TEXT)));
     }
 }

@@ -18,8 +18,8 @@ import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminSettings;
 import com.google.cloud.pubsub.v1.stub.GrpcSubscriberStub;
 import com.google.cloud.pubsub.v1.stub.SubscriberStubSettings;
-import com.google.common.base.Throwables;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
+import io.github.flowablepubsub.support.Causes;
 import io.grpc.ClientInterceptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -261,7 +261,7 @@ public record PubSubConnection(
                 Class.forName(GrpcSubscriberStub.class.getName());
                 return null;
             } catch (ClassNotFoundException | LinkageError e) {
-                return Throwables.getRootCause(e).toString();
+                return Causes.root(e).toString();
             }
         }
     }

@@ -7,9 +7,9 @@ import com.google.api.gax.grpc.GrpcTransportChannel;
 import com.google.api.gax.rpc.FixedTransportChannelProvider;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
+import io.github.flowablepubsub.support.Threads;
 import io.grpc.ClientInterceptor;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,9 +114,7 @@ public final class SubscriberFactory {
 
     /** Its threads end when they are idle, so it needs no shutdown. */
     private static ScheduledExecutorService executor(String name, int threads) {
-        var executor = new ScheduledThreadPoolExecutor(
-                threads,
-                new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build());
+        var executor = new ScheduledThreadPoolExecutor(threads, Threads.numbered(name));
         executor.setKeepAliveTime(10, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +61,7 @@ final class NoMatchDiagnosis {
                     .limit(MAX_FOUND)
                     .forEach(value -> findByBusinessKey(value, event.getTenantId()));
         }
-        String key = Keys.printable(String.valueOf(message.correlationKey()));
+        String key = Texts.printable(String.valueOf(message.correlationKey()));
         return known.isEmpty()
                 ? "Nothing is known of key " + key
                         + ": no process instance has it as business key, none waits for another"
@@ -84,7 +85,7 @@ final class NoMatchDiagnosis {
                                 ? "case instance " + instance + " waits with plan item instance "
                                         + other.getSubScopeId()
                                 : "process instance " + instance + " waits at activity " + other.getActivityId())
-                        + " for event " + Keys.printable(other.getEventType()) + " with this key");
+                        + " for event " + Texts.printable(other.getEventType()) + " with this key");
             }
         }
     }
@@ -117,7 +118,7 @@ final class NoMatchDiagnosis {
                     + " had it as business key and "
                     + (deleted == null
                             ? "ended at activity " + Objects.requireNonNullElse(instance.getEndActivityId(), "?")
-                            : "was deleted (" + Keys.printable(deleted) + ")")
+                            : "was deleted (" + Texts.printable(deleted) + ")")
                     + " on " + instance.getEndTime().toInstant());
         }
     }

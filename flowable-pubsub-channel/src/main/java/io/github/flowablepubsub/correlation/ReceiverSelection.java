@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,11 +94,11 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
             return named.get(0);
         } else if (named.isEmpty()) {
             List<EventSubscription> others = waiting(matches).toList();
-            throw new NotReceivingException("Neither an execution nor an instance with id " + Keys.printable(id)
+            throw new NotReceivingException("Neither an execution nor an instance with id " + Texts.printable(id)
                     + " waits for this message now; "
                     + (others.isEmpty() ? "nothing does" : "others do" + shown(others, details)));
         }
-        throw new NotReceivingException(named.size() + " executions of instance " + Keys.printable(id)
+        throw new NotReceivingException(named.size() + " executions of instance " + Texts.printable(id)
                 + " wait for this message, name one of them" + shown(named, details));
     }
 }

@@ -7,12 +7,12 @@ import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
 import io.github.flowablepubsub.inbox.RowChange.WaitTimes;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Objects;
@@ -164,6 +164,6 @@ public final class Decision {
     }
 
     private static String text(String error) {
-        return Keys.text(error, MAX_ERROR);
+        return Texts.storable(error, MAX_ERROR);
     }
 }

@@ -20,13 +20,13 @@ import io.github.flowablepubsub.inbox.MessageMemory;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.support.Causes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,7 +257,7 @@ final class DeliveryAttempt {
         if (HookFailedException.isCauseOf(failure)) {
             return new Outcome(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
         }
-        if (!matched && DatabaseFailures.isLinkageError(failure)) {
+        if (!matched && Causes.include(failure, LinkageError.class)) {
             return new Outcome(
                     Reason.INFRASTRUCTURE_FAILED,
                     "The application's libraries do not fit together; check their versions: " + error);
@@ -270,13 +270,13 @@ final class DeliveryAttempt {
 
     /** First what everybody may read, then the exceptions' own messages; see {@link Reason#MESSAGES}. */
     private String describe(Throwable failure) {
-        String messages = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        String messages = Causes.chain(failure).stream()
                 .limit(10)
                 .map(Throwable::getMessage)
                 .filter(Objects::nonNull)
                 .distinct()
                 .collect(Collectors.joining("; "));
-        return DatabaseFailures.exceptionNames(failure)
+        return Causes.names(failure)
                 + (failedAt == null ? "" : " at activity " + failedAt)
                 + Reason.MESSAGES
                 + messages;

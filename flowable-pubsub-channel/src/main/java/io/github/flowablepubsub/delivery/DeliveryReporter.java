@@ -4,19 +4,15 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,27 +22,20 @@ final class DeliveryReporter {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
-    /** Between two log lines for one channel and reason: without a retry policy nacked messages come back at once. */
-    private static final Duration REMINDER = Duration.ofMinutes(1);
-
-    /** Lines for messages that begin to wait between two summaries: thousands may do so at once. */
-    private static final int WAITING_LINES = 20;
-
-    /** Warnings of one kind, channel and reason between two summaries. */
-    private static final int WARNING_LINES = 20;
+    /** Lines a minute for one kind of event: thousands of messages may wait or fail at once. */
+    private static final int LINES = 20;
 
     private record Warning(ChannelId channel, String what, @Nullable Reason reason) {}
 
-    private final Map<Warning, Integer> warnings = new ConcurrentHashMap<>();
+    private final LogLimit<Warning> warnings = LogLimit.perMinute(LINES);
     private final EventPublisher events;
 
-    private final AtomicInteger beganToWait = new AtomicInteger();
+    private final LogLimit<MessageState> beganToWait = LogLimit.perMinute(LINES);
 
-    /** When a nacked message was logged last, by channel and reason. */
-    private final Map<String, Long> rejected = new ConcurrentHashMap<>();
+    /** Without a retry policy, nacked messages come back at once. */
+    private final LogLimit<Warning> rejected = LogLimit.perMinute(1);
 
-    /** Channels that have delivered a message since the start. */
-    private final Set<ChannelId> delivering = ConcurrentHashMap.newKeySet();
+    private final LogLimit<ChannelId> firstDelivery = LogLimit.once();
 
     DeliveryReporter(EventPublisher events) {
         this.events = events;
@@ -67,13 +56,11 @@ final class DeliveryReporter {
     void rejected(NewMessage message, Reason reason, @Nullable String error) {
         ChannelId channel = message.channel();
         events.measure(measures -> measures.rejected(channel, reason));
-        long now = System.nanoTime();
-        Long last = rejected.get(channel + " " + reason);
-        if (last != null && now - last < REMINDER.toNanos()) {
+        if (!rejected.allows(new Warning(channel, "were nacked", reason))) {
             log.debug("Message {} nacked as {}: {}", message.messageId(), reason, error);
             return;
         }
-        rejected.put(channel + " " + reason, now);
+
         String shown = Reason.withoutPayload(reason.name(), error);
         log.warn(
                 "Message nacked as {} (channel {}, message {}, event {}, key {}): {}. It has no row: Pub/Sub delivers it again"
@@ -83,9 +70,9 @@ final class DeliveryReporter {
                 reason,
                 channel,
                 message.messageId(),
-                Keys.printable(message.eventKey()),
-                Keys.printable(message.correlationKey()),
-                shown == null ? "the error may quote the message, and is logged at DEBUG" : Keys.printable(shown));
+                Texts.printable(message.eventKey()),
+                Texts.printable(message.correlationKey()),
+                shown == null ? "the error may quote the message, and is logged at DEBUG" : Texts.printable(shown));
     }
 
     private void publish(InboxRow row, RowChange change, Duration took) {
@@ -109,23 +96,19 @@ final class DeliveryReporter {
         }
     }
 
-    /** Tells of those that began to wait without a line of their own; called once a minute or so. */
+    /** Logs how many events had no line of their own; call it about once a minute. */
     void summarize() {
-        for (Warning warning : List.copyOf(warnings.keySet())) {
-            int omitted = Objects.requireNonNullElse(warnings.remove(warning), 0) - WARNING_LINES;
-            if (omitted > 0) {
-                log.warn(
+        warnings.reset()
+                .forEach((warning, omitted) -> log.warn(
                         "{} more messages of channel {} {} as {}; the console lists them, and each is logged at DEBUG",
                         omitted,
                         warning.channel(),
                         warning.what(),
-                        warning.reason());
-            }
-        }
-        int more = beganToWait.getAndSet(0) - WAITING_LINES;
-        if (more > 0) {
-            log.info("{} more messages began to wait; PubSubInboxService finds them by state WAITING", more);
-        }
+                        warning.reason()));
+        beganToWait
+                .reset()
+                .forEach((state, more) -> log.info(
+                        "{} more messages began to wait; PubSubInboxService finds them by state {}", more, state));
     }
 
     /** Counts a warning, and returns whether it is left to the next summary. */
@@ -141,20 +124,20 @@ final class DeliveryReporter {
         } else {
             return false;
         }
-        return warnings.merge(new Warning(row.lane().channel(), what, reason), 1, Integer::sum) > WARNING_LINES;
+        return !warnings.allows(new Warning(row.lane().channel(), what, reason));
     }
 
     private void log(InboxRow row, RowChange change, boolean job) {
         Reason reason = change.reason();
         if (change.state() == MessageState.DONE) {
-            if (reason == null && delivering.add(row.lane().channel())) {
+            if (reason == null && firstDelivery.allows(row.lane().channel())) {
                 log.info("First message delivered since the start, others are logged at DEBUG ({})", row.describe());
             } else if (log.isDebugEnabled()) {
                 log.debug("Message DONE {} ({})", reason, row.describe());
             }
             return;
         }
-        String detail = Keys.printable(Reason.reported(row.id(), String.valueOf(reason), change.error()));
+        String detail = Texts.printable(Reason.reported(row.id(), String.valueOf(reason), change.error()));
         boolean suspended = reason == Reason.SUSPENDED;
         Object until = suspended
                 ? "its receiver is activated"
@@ -191,7 +174,7 @@ final class DeliveryReporter {
                     detail);
         } else if (change.state() == MessageState.WAITING
                 && row.waiting() == null
-                && beganToWait.incrementAndGet() <= WAITING_LINES) {
+                && beganToWait.allows(MessageState.WAITING)) {
             log.info("Message waits as {} ({}) until {}: {}", reason, row.describe(), until, detail);
         } else {
             log.debug("Message {} {} ({})", change.state(), reason, row.describe());

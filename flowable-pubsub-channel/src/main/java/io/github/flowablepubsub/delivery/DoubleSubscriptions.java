@@ -9,9 +9,9 @@ import io.github.flowablepubsub.events.InboxEvent.DoubleSubscription;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.EngineMapper.MatchKey;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,7 +85,7 @@ final class DoubleSubscriptions {
             log.warn(
                     "Can't look whether another subscription has the same event {} and correlation; a second one would not"
                             + " be reported: {}",
-                    Keys.printable(eventKey),
+                    Texts.printable(eventKey),
                     DatabaseFailures.summary(e));
         }
     }
@@ -109,7 +109,7 @@ final class DoubleSubscriptions {
                         + " the next message for them will be parked as AMBIGUOUS, or nacked with afterCorrelation, and none"
                         + " of them gets it. Remove all but one (double token, second instance of one key) before it comes",
                 twins.size() == MAX_TWINS ? "At least " + MAX_TWINS : twins.size(),
-                Keys.printable(group.eventKey()),
+                Texts.printable(group.eventKey()),
                 group.configuration(),
                 twins.stream().map(Subscription::describe).collect(Collectors.joining("; ")),
                 group.definition().isEmpty() ? "" : " of a definition");

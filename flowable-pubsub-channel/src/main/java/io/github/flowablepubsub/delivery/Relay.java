@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -191,7 +192,7 @@ public final class Relay {
     }
 
     private void start(String name, Runnable body) {
-        Thread thread = Workers.thread(name, body);
+        Thread thread = Threads.thread(name, body);
         threads.add(thread);
         thread.start();
     }

@@ -1,8 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.inbox.DatabaseFailures;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.support.Texts;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +11,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +43,14 @@ final class RelayWorkers {
         this.capacity = capacity;
         this.failures = failures;
         this.wanted = concurrency.minWorkers();
-        AtomicInteger number = new AtomicInteger();
-        this.executor =
-                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                    Thread thread = new Thread(task, "pubsub-relay-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+
+        this.executor = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                1,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                Threads.numbered("pubsub-relay-%d"));
     }
 
     /** Doubles the workers while work is due and half of them are blocked, and removes them one by one afterwards. Replaces dead ones. */
@@ -63,7 +64,7 @@ final class RelayWorkers {
             wanted--;
         }
         while (workers < wanted && !executor.isShutdown()) {
-            executor.execute(Workers.surviving(this::work));
+            executor.execute(Threads.surviving(this::work));
             workers++;
         }
     }
@@ -123,7 +124,7 @@ final class RelayWorkers {
             failures.failed(e);
             log.warn(
                     "Can't work on the messages of key {} in channel {}; trying again in {}: {}",
-                    Keys.printable(lane.orderKey()),
+                    Texts.printable(lane.orderKey()),
                     lane.channel(),
                     backoff,
                     DatabaseFailures.summary(e));

@@ -7,8 +7,8 @@ import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.InboxMapper;
 import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -206,7 +206,7 @@ public final class RunningDeliveries {
                     "Delivery stuck for more than {} at activity {} ({}). Later messages of its key wait. Make the step"
                             + " asynchronous, or set flowable.pubsub.relay.delivery-timeout. Thread {}:{}",
                     stuckAfter,
-                    Keys.printable(activity),
+                    Texts.printable(activity),
                     row.describe(),
                     thread.getName(),
                     stack);

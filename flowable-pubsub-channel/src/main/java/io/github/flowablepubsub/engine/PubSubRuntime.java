@@ -18,7 +18,6 @@ import io.github.flowablepubsub.delivery.NodeCapacity;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.delivery.StuckDelivery;
-import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
@@ -42,6 +41,7 @@ import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.subscriber.ConsumerManager;
 import io.github.flowablepubsub.subscriber.ConsumerPauses;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -115,11 +115,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         this.channels = channels;
         this.registry = registry;
         this.definitions = new EventDefinitions(registry);
-        this.scheduler = Executors.newScheduledThreadPool(SCHEDULER_THREADS, runnable -> {
-            Thread thread = new Thread(runnable, "pubsub-scheduler");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.scheduler = Executors.newScheduledThreadPool(SCHEDULER_THREADS, Threads.named("pubsub-scheduler"));
         List<InboxListener> listeners = new ArrayList<>(settings.listeners);
         // The engine's own listeners hear first.
         listeners.add(0, event -> engine.getEventDispatcher()
@@ -259,7 +255,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             }
         };
         repeated.add(scheduler.scheduleWithFixedDelay(
-                Workers.surviving(surviving), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
+                Threads.surviving(surviving), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Stops in a bounded time: what was stored is acked, everything else nacked, messages in correlation are finished. */

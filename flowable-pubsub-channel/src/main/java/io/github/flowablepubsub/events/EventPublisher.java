@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.events;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Texts;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -11,7 +13,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -32,17 +33,13 @@ public final class EventPublisher {
     private final Measures measures;
     private final ThreadPoolExecutor thread;
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final LogLimit<Measures> failingMeasures = LogLimit.once();
 
     public EventPublisher(List<InboxListener> listeners, Measures measures) {
         this.listeners = List.copyOf(listeners);
         this.measures = measures;
-        this.thread =
-                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(CAPACITY), runnable -> {
-                    Thread thread = new Thread(runnable, "pubsub-events");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(CAPACITY), Threads.named("pubsub-events"));
         thread.allowCoreThreadTimeOut(true);
     }
 
@@ -63,7 +60,7 @@ public final class EventPublisher {
                                     + " Let them do less, or hand over to a thread of their own",
                             CAPACITY,
                             count,
-                            Keys.printable(event.toString()));
+                            Texts.printable(event.toString()));
                 }
             }
         }
@@ -76,7 +73,7 @@ public final class EventPublisher {
             log.warn(
                     "The listener {} failed on {}; everything else goes on",
                     listener.getClass().getName(),
-                    Keys.printable(event.toString()),
+                    Texts.printable(event.toString()),
                     e);
         }
     }
@@ -85,7 +82,7 @@ public final class EventPublisher {
         try {
             what.accept(measures);
         } catch (RuntimeException | LinkageError e) {
-            if (warned.compareAndSet(false, true)) {
+            if (failingMeasures.allows(measures)) {
                 log.warn("Metrics fail; the next failures are logged at DEBUG", e);
             } else {
                 log.debug("Metrics fail", e);

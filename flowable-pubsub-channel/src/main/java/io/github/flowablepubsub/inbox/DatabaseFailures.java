@@ -1,16 +1,13 @@
 package io.github.flowablepubsub.inbox;
 
-import static java.util.stream.Collectors.joining;
-
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a failure says of the database. It is judged along its cause chain, since Flowable wraps what the database says in
@@ -30,11 +27,8 @@ public final class DatabaseFailures {
     /** None; or missing table, column or right (42), database (3D), schema (3F), login (28), connection (08). */
     private static final String DATABASES_FAULT = ".?|(42|3D|3F|28|08).*";
 
-    /** Foreign exceptions may go round in circles, or never end. */
-    private static final int MAX_LINKS = 100;
-
     private static final int MAX_SUMMARY = 300;
-    private static final int MAX_KINDS = 10;
+
     private static final int MYSQL_DUPLICATE_ENTRY = 1062;
 
     private DatabaseFailures() {}
@@ -47,7 +41,7 @@ public final class DatabaseFailures {
     public static FailureKind kind(Throwable failure) {
         FailureKind kind = FailureKind.PROCESS;
         if (!breaksConnection(failure)) {
-            for (Throwable link : chain(failure)) {
+            for (Throwable link : Causes.chain(failure)) {
                 FailureKind found = kindOf(link);
                 kind = found == FailureKind.PROCESS ? kind : found;
             }
@@ -76,43 +70,16 @@ public final class DatabaseFailures {
                                 .anyMatch(frame -> frame.getMethodName().equals("getConnection")));
     }
 
-    /** Whether the JVM ran out of memory, which says nothing about the message that happened to be in progress. */
-    public static boolean isOutOfMemory(Throwable failure) {
-        return chain(failure).stream().anyMatch(OutOfMemoryError.class::isInstance);
-    }
-
-    /** Whether the application's libraries do not fit together. */
-    public static boolean isLinkageError(Throwable failure) {
-        return chain(failure).stream().anyMatch(LinkageError.class::isInstance);
-    }
-
-    /** A failure and what caused it, outermost first, with the further exceptions of a statement batch. */
-    static List<Throwable> chain(Throwable failure) {
-        List<Throwable> links = new ArrayList<>();
-        follow(failure, links);
-        return links;
-    }
-
-    private static void follow(@Nullable Throwable failure, List<Throwable> links) {
-        if (failure != null && links.size() < MAX_LINKS && links.stream().noneMatch(link -> link == failure)) {
-            links.add(failure);
-            if (failure instanceof SQLException sql) {
-                follow(sql.getNextException(), links);
-            }
-            follow(failure.getCause(), links);
-        }
-    }
-
     /**
      * Whether the connection broke in the middle of a statement. MariaDB and MySQL do so when one is larger than
      * {@code max_allowed_packet}, and seldom get to say why. A connection that is killed looks the same, so whoever asks tries
      * again first.
      */
     public static boolean breaksConnection(Throwable failure) {
-        if (chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
+        if (Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
             return false; // no statement was sent
         }
-        return chain(failure).stream().anyMatch(link -> {
+        return Causes.chain(failure).stream().anyMatch(link -> {
             Throwable cause = link.getCause();
             return link instanceof SQLException
                     && (String.valueOf(link.getMessage()).contains("max_allowed_packet")
@@ -128,15 +95,15 @@ public final class DatabaseFailures {
      */
     public static boolean isDatabasesFault(Throwable failure) {
         return kind(failure) != FailureKind.PROCESS
-                || chain(failure).stream()
+                || Causes.chain(failure).stream()
                         .anyMatch(link ->
                                 link instanceof SQLException && state(link).matches(DATABASES_FAULT));
     }
 
     /** Whether the database cannot store a value, for example because of its character set or a check constraint. */
     public static boolean refusesValue(Throwable failure) {
-        return chain(failure).stream().anyMatch(link -> state(link).matches("2[23].*"))
-                && chain(failure).stream().noneMatch(DatabaseFailures::isUniqueViolation);
+        return Causes.chain(failure).stream().anyMatch(link -> state(link).matches("2[23].*"))
+                && Causes.chain(failure).stream().noneMatch(DatabaseFailures::isUniqueViolation);
     }
 
     private static boolean isUniqueViolation(Throwable link) {
@@ -146,19 +113,7 @@ public final class DatabaseFailures {
 
     /** Whether a unique key was violated: SQLState 23505, and 23000 on databases that are less precise. */
     public static boolean isDuplicateKey(Throwable failure) {
-        return chain(failure).stream().map(DatabaseFailures::state).anyMatch(Set.of("23505", "23000")::contains);
-    }
-
-    /** Which exceptions a failure is made of, outermost first, without what they say: that may quote a message. */
-    public static String exceptionNames(Throwable failure) {
-        return chain(failure).stream()
-                .limit(MAX_KINDS)
-                .map(link -> link.getClass().getName() + printed(link))
-                .collect(joining(", caused by "));
-    }
-
-    private static String printed(Throwable link) {
-        return link instanceof SQLException sql ? " [" + sql.getSQLState() + "]" : "";
+        return Causes.chain(failure).stream().map(DatabaseFailures::state).anyMatch(Set.of("23505", "23000")::contains);
     }
 
     /**
@@ -166,12 +121,11 @@ public final class DatabaseFailures {
      * ours. MyBatis adds the whole statement, hundreds of rows long, and databases add lines with values.
      */
     public static String summary(Throwable failure) {
-        List<Throwable> chain = chain(failure);
-        Throwable innermost = chain.get(chain.size() - 1);
-        String name = innermost.getClass().getSimpleName() + printed(innermost);
+        Throwable innermost = Causes.root(failure);
+        String name = innermost.getClass().getSimpleName() + Causes.sqlState(innermost);
         String message =
                 String.valueOf(innermost.getMessage()).lines().findFirst().orElse("");
-        return mayQuote(innermost) ? name : name + ": " + Keys.text(message, MAX_SUMMARY);
+        return mayQuote(innermost) ? name : name + ": " + Texts.storable(message, MAX_SUMMARY);
     }
 
     /** All but what networks say, and databases about something else than values (22), constraints (23) or without a state (HY). */

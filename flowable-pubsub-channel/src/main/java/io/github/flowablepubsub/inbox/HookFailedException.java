@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
-import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Causes;
 import org.flowable.common.engine.api.FlowableException;
 
 /** A hook of the application failed. The cause's message may quote a payload; this one's does not. */
@@ -11,12 +11,12 @@ public final class HookFailedException extends FlowableException {
     private static final long serialVersionUID = 1L;
 
     HookFailedException(String hook, Throwable cause) {
-        super("The application's " + hook + " failed with " + DatabaseFailures.exceptionNames(cause), cause);
+        super("The application's " + hook + " failed with " + Causes.names(cause), cause);
         setLogged(false);
     }
 
     /** Whether a hook caused this failure. */
     public static boolean isCauseOf(Throwable failure) {
-        return Throwables.getCausalChain(failure).stream().anyMatch(HookFailedException.class::isInstance);
+        return Causes.include(failure, HookFailedException.class);
     }
 }

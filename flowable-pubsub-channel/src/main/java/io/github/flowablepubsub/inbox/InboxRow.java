@@ -3,6 +3,7 @@ package io.github.flowablepubsub.inbox;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.RowChange.WaitTimes;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Objects;
@@ -121,6 +122,6 @@ public record InboxRow(
     /** How operators find it. */
     public String describe() {
         return "channel " + lane().channel() + ", row " + id + ", message " + messageId + ", event "
-                + Keys.printable(eventKey) + ", key " + Keys.printable(correlationKey);
+                + Texts.printable(eventKey) + ", key " + Texts.printable(correlationKey);
     }
 }

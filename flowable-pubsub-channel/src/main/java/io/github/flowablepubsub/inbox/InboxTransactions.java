@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -121,7 +122,7 @@ public final class InboxTransactions {
                     "A failure occurred after the commit ({}): {}. The transaction stands, and its remaining callbacks were skipped."
                             + " Check the afterCommit callbacks of the process steps; the exception is logged at DEBUG",
                     subject.get(),
-                    DatabaseFailures.exceptionNames(failure));
+                    Causes.names(failure));
             log.debug("Failure after the commit", failure);
             command.runSkippedCallbacks();
             return result;
@@ -134,7 +135,7 @@ public final class InboxTransactions {
         } catch (RuntimeException thrown) {
             // When the rollback fails too, as on a broken connection, Spring throws that in place of the cause.
             Throwable cause = command.failure();
-            if (cause != null && !DatabaseFailures.chain(thrown).contains(cause)) {
+            if (cause != null && !Causes.chain(thrown).contains(cause)) {
                 cause.addSuppressed(thrown);
                 Throwables.throwIfUnchecked(cause);
             }

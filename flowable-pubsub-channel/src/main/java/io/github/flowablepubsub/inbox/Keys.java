@@ -3,10 +3,10 @@ package io.github.flowablepubsub.inbox;
 import com.google.common.base.Joiner;
 import com.google.common.hash.Hashing;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Texts;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +24,6 @@ public final class Keys {
     public static final int MAX_INDEXED_LENGTH = 100;
 
     private static final int HASH_LENGTH = 65;
-    private static final int MAX_PRINTED = 1000;
-
-    /** NUL characters and lone surrogates. */
-    private static final Pattern REFUSED = Pattern.compile("[\\x00\\p{Cs}]");
-
-    private static final Pattern UNPRINTABLE = Pattern.compile("\\p{Cntrl}|\\p{Zl}|\\p{Zp}");
 
     private Keys() {}
 
@@ -63,12 +57,12 @@ public final class Keys {
     }
 
     private static String column(String key, int maxLength) {
-        String readable = text(key).strip();
+        String readable = Texts.storable(key).strip();
         if (readable.equals(key) && !key.isEmpty() && key.length() <= maxLength) {
             return key;
         }
         String begin = readable.substring(0, Math.min(maxLength - HASH_LENGTH, readable.length()));
-        return text(begin) + "#" + sha256(chars(key)); // the cut may have left half of a character
+        return Texts.storable(begin) + "#" + sha256(chars(key)); // the cut may have left half of a character
     }
 
     /** All characters as they are; an encoding would make lone surrogates equal. */
@@ -76,22 +70,6 @@ public final class Keys {
         ByteBuffer bytes = ByteBuffer.allocate(2 * key.length());
         bytes.asCharBuffer().put(key);
         return bytes.array();
-    }
-
-    /** Text as every database takes it: what they refuse becomes U+FFFD. */
-    public static String text(String text) {
-        return REFUSED.matcher(text).replaceAll("\uFFFD");
-    }
-
-    /** The same, cut to a column's length. */
-    public static String text(String text, int maxLength) {
-        return text(text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text);
-    }
-
-    /** For log lines: foreign control characters can't forge lines, long values are cut. */
-    public static String printable(@Nullable String value) {
-        String text = UNPRINTABLE.matcher(String.valueOf(value)).replaceAll("?");
-        return text.length() > MAX_PRINTED ? text.substring(0, MAX_PRINTED) + "…" : text;
     }
 
     /** SHA-256 in hexadecimal, 64 characters. */

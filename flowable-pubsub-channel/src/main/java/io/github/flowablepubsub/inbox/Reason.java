@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Enums;
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.support.Texts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ public enum Reason {
         if (known != null) {
             return known.cause;
         }
-        return "Its reason is unknown to this version" + (reason == null ? "" : " (" + Keys.printable(reason) + ")")
+        return "Its reason is unknown to this version" + (reason == null ? "" : " (" + Texts.printable(reason) + ")")
                 + ".";
     }
 

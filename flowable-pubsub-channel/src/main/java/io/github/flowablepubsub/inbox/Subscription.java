@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.support.Texts;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ public record Subscription(
      * receivers.
      */
     public String describe() {
-        String key = businessKey == null ? "" : " business key " + Keys.printable(businessKey);
+        String key = businessKey == null ? "" : " business key " + Texts.printable(businessKey);
         String who = instance == null
                 ? "start of " + definition
                 : "instance " + instance + key.substring(0, Math.min(MAX_BUSINESS_KEY, key.length())) + " of "

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.support.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,7 +111,7 @@ final class ArchiveRetries {
                         + " the stack trace is logged at DEBUG",
                 id,
                 channel,
-                DatabaseFailures.exceptionNames(failure),
+                Causes.names(failure),
                 backoff.delay());
         if (++consecutiveFailures == MAX_CONSECUTIVE_FAILURES) {
             pauseChannel(failure);
@@ -125,7 +126,7 @@ final class ArchiveRetries {
                         + " and the databases that it uses",
                 channel,
                 channelBackoff.delay(),
-                DatabaseFailures.exceptionNames(failure));
+                Causes.names(failure));
     }
 
     private Backoff after(@Nullable Backoff previous) {

@@ -7,8 +7,8 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.PausedChannels;
+import io.github.flowablepubsub.support.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +33,8 @@ record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, 
                 "Channel {} paused ({}) by {}: {}",
                 channel,
                 scope,
-                Keys.printable(action.actor()),
-                Keys.printable(action.why()));
+                Texts.printable(action.actor()),
+                Texts.printable(action.why()));
         paused.refresh();
     }
 
@@ -57,7 +57,7 @@ record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, 
             return true;
         });
         if (resumed) {
-            log.info("Channel {} resumed by {}", channel, Keys.printable(action.actor()));
+            log.info("Channel {} resumed by {}", channel, Texts.printable(action.actor()));
         }
         paused.refresh();
         return resumed;

@@ -11,11 +11,12 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.OperatorMapper.ParkedRow;
 import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.support.Texts;
+import io.github.flowablepubsub.support.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -143,9 +144,9 @@ public final class DeadLetterJobs {
         job.setJobHandlerConfiguration(String.valueOf(message.id()));
         job.setExclusive(false);
         job.setRetries(0);
-        job.setElementId(JobText.plane(message.channelKey()));
-        job.setElementName(message.eventKey() == null ? null : JobText.plane(message.eventKey()));
-        job.setTenantId(JobText.plane(message.tenantId()));
+        job.setElementId(Texts.inBasicPlane(message.channelKey()));
+        job.setElementName(message.eventKey() == null ? null : Texts.inBasicPlane(message.eventKey()));
+        job.setTenantId(Texts.inBasicPlane(message.tenantId()));
         job.setExceptionMessage(text.message());
         job.setExceptionByteArrayRef(new ByteArrayRef(bytes.getId(), engine.getCommandExecutor()));
         jobs().insert(job);
@@ -227,14 +228,15 @@ public final class DeadLetterJobs {
         protected void jobCancelled(FlowableEngineEntityEvent event) {
             if (event.getEntity() instanceof Job job && HANDLER.equals(job.getJobHandlerType())) {
                 String user = Authentication.getAuthenticatedUserId();
-                String by = user == null ? null : Keys.text(user, MAX_USER);
+                String by = user == null ? null : Texts.storable(user, MAX_USER);
                 change(
                         Context.getCommandContext(),
                         job.getJobHandlerConfiguration(),
                         row -> MessageRepair.discarded(row, row.error()),
                         by,
                         OperatorAction.Kind.DISCARD,
-                        "discarded by " + Keys.printable(by == null ? "an unknown user" : by) + ", who deleted its job",
+                        "discarded by " + Texts.printable(by == null ? "an unknown user" : by)
+                                + ", who deleted its job",
                         row -> new InboxEvent.Discarded(row, null, by));
             }
         }
@@ -280,7 +282,7 @@ public final class DeadLetterJobs {
             if (row <= end && !Thread.currentThread().isInterrupted()) {
                 long begin = System.nanoTime();
                 align(transactions, row);
-                Retention.rest(begin);
+                Threads.restAsLongAsSince(begin);
             }
         }
         return end == Long.MAX_VALUE ? 0 : end;

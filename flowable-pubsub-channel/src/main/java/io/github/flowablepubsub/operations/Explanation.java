@@ -5,9 +5,9 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -196,6 +196,6 @@ record Explanation(
     }
 
     private static String quoted(@Nullable String value) {
-        return value == null ? "unknown" : Keys.printable(value);
+        return value == null ? "unknown" : Texts.printable(value);
     }
 }

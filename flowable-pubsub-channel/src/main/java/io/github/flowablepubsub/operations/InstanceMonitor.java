@@ -5,8 +5,8 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,9 +69,9 @@ public final class InstanceMonitor {
                 .forEach(each -> log.warn(
                         "Instance overdue: {} (business key {}) has been waiting at {} for {} of channel {} since {}, expected by {}. Search for it in the console, and check the publisher",
                         each.instance(),
-                        Keys.printable(Objects.requireNonNullElse(each.businessKey(), "none")),
+                        Texts.printable(Objects.requireNonNullElse(each.businessKey(), "none")),
                         each.activity(),
-                        Keys.printable(each.event()),
+                        Texts.printable(each.event()),
                         each.channel(),
                         each.since(),
                         each.expectedBy()));

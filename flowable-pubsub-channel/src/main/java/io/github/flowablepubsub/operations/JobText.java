@@ -2,8 +2,8 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.Texts;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +23,7 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
     /** Returns the job's one-line exception message, which starts with the reason code. */
     String message() {
         String reason = row.reason() == null ? "PARKED" : row.reason();
-        return plane(Keys.printable(reason) + ": " + error().replaceAll("\\s+", " "));
+        return Texts.inBasicPlane(Texts.printable(reason) + ": " + error().replaceAll("\\s+", " "));
     }
 
     /** Returns the report that the job shows as its stack trace, with everything that is known about the message. */
@@ -67,7 +67,8 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
                 Payload
                 %s
                 """
-                .formatted(wrapped(error()), wrapped(toDo), rows, indented(Keys.text(content.attributes())), body());
+                .formatted(
+                        wrapped(error()), wrapped(toDo), rows, indented(Texts.storable(content.attributes())), body());
     }
 
     /**
@@ -82,12 +83,12 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
 
     private static String line(String name, @Nullable Object value) {
         String text = value == null ? "" : value.toString();
-        return text.isEmpty() ? "" : "  %-16s %s".formatted(name, Keys.printable(text));
+        return text.isEmpty() ? "" : "  %-16s %s".formatted(name, Texts.printable(text));
     }
 
     private String error() {
         String error = row.error();
-        return Keys.text(showPayload && error != null ? error : Reason.reported(row.id(), row.reason(), error));
+        return Texts.storable(showPayload && error != null ? error : Reason.reported(row.id(), row.reason(), error));
     }
 
     private String body() {
@@ -112,10 +113,5 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
 
     private static String indented(String text) {
         return "  " + text.replaceAll("\\R", "\n  ");
-    }
-
-    /** Replaces characters outside Unicode's basic plane, which Flowable's tables on MySQL can't hold. */
-    static String plane(String text) {
-        return Keys.text(text).replaceAll("[^\\x{0}-\\x{FFFF}]", "\uFFFD");
     }
 }

@@ -12,12 +12,12 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,7 +58,9 @@ record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator 
         Map<String, String> fields = new TreeMap<>();
         for (EventPayloadInstance field : event.getPayloadInstances()) {
             if (field.getValue() != null) {
-                fields.put(field.getDefinitionName(), Keys.text(field.getValue().toString(), MAX_FIELD));
+                fields.put(
+                        field.getDefinitionName(),
+                        Texts.storable(field.getValue().toString(), MAX_FIELD));
             }
         }
         return new EditPreview.Event(event.getEventKey(), fields, correlator.matching(channel, event, MAX_RECEIVERS));
@@ -104,7 +106,7 @@ record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator 
                     + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
                             .summary());
         } else if (read.reading() instanceof Reading.UnknownEvent unknown) {
-            return new Refused("No event definition has the key " + Keys.printable(unknown.eventKey()));
+            return new Refused("No event definition has the key " + Texts.printable(unknown.eventKey()));
         }
         return new Refused("The channel's filter would drop the edited message");
     }

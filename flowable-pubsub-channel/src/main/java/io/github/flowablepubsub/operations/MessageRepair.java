@@ -20,7 +20,6 @@ import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -31,6 +30,8 @@ import io.github.flowablepubsub.operations.RepairResult.Busy;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -198,10 +199,10 @@ public record MessageRepair(
     private static void logged(InboxMessage row, String what) {
         log.info(
                 "Message {} ({}, was {}{})",
-                Keys.printable(what),
+                Texts.printable(what),
                 row.describe(),
                 row.state(),
-                row.reason() == null ? "" : " " + Keys.printable(row.reason()));
+                row.reason() == null ? "" : " " + Texts.printable(row.reason()));
     }
 
     /** Null when its body was cleared. */
@@ -375,12 +376,12 @@ public record MessageRepair(
         log.debug("The process failed at what an operator delivered, row {}", seen.id(), failure);
         return new Refused(
                 seen.id(),
-                "The process failed, and everything was rolled back: " + DatabaseFailures.exceptionNames(failure)
+                "The process failed, and everything was rolled back: " + Causes.names(failure)
                         + ". Fix it; the whole failure is logged at DEBUG by " + MessageRepair.class.getName());
     }
 
     private static String error(String text, @Nullable String before) {
-        return Keys.text(before == null ? text : text + ". Before: " + before, MAX_ERROR);
+        return Texts.storable(before == null ? text : text + ". Before: " + before, MAX_ERROR);
     }
 
     /** Adds the operator's words to the part of the row's error that everybody may read. */
@@ -390,6 +391,6 @@ public record MessageRepair(
         if (summary.equals(Reason.withoutPayload(row.reason(), summary))) {
             return summary;
         }
-        return Keys.text(new ErrorText(summary, before.details()).stored(), MAX_ERROR);
+        return Texts.storable(new ErrorText(summary, before.details()).stored(), MAX_ERROR);
     }
 }

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.support.Texts;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ record OperatorAction(Kind kind, String actor, @Nullable String why) {
     }
 
     OperatorAction {
-        actor = Keys.text(required("actor", actor), MAX_ACTOR);
+        actor = Texts.storable(required("actor", actor), MAX_ACTOR);
         boolean needsReason =
                 Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.PAUSE).contains(kind);
         if (needsReason || (why != null && !why.isBlank())) {
@@ -39,7 +39,7 @@ record OperatorAction(Kind kind, String actor, @Nullable String why) {
 
     /** Writes the audit entry, in the transaction of the change. */
     void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
-        session.actions().audit(subject, kind.name(), actor, why, Keys.text(detail, MAX_TEXT));
+        session.actions().audit(subject, kind.name(), actor, why, Texts.storable(detail, MAX_TEXT));
     }
 
     static String required(String what, @Nullable String value) {
@@ -48,6 +48,6 @@ record OperatorAction(Kind kind, String actor, @Nullable String why) {
                     "The " + what + " is missing: the audit trail records who did what and why. Give a text of 1 to "
                             + MAX_TEXT + " characters");
         }
-        return Keys.text(value.strip(), MAX_TEXT);
+        return Texts.storable(value.strip(), MAX_TEXT);
     }
 }

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InstanceMapper;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Triggered;
+import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -191,6 +192,6 @@ final class OrderSearch {
      * four-byte characters.
      */
     private String forEngineTables(String text) {
-        return engine.getDatabaseType().equals("mysql") ? JobText.plane(text) : text;
+        return engine.getDatabaseType().equals("mysql") ? Texts.inBasicPlane(text) : text;
     }
 }

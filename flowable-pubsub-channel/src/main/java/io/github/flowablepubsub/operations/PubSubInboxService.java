@@ -13,13 +13,13 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.PausedChannels;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -417,7 +417,7 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the text is blank or longer than 4,000 characters
      */
     public Timeline search(String text) {
-        String wanted = CharMatcher.whitespace().trimFrom(Keys.text(text));
+        String wanted = CharMatcher.whitespace().trimFrom(Texts.storable(text));
         if (wanted.isEmpty() || wanted.length() > MAX_SEARCH) {
             throw new IllegalArgumentException(
                     "Search for a correlation key, business key, message id or instance id of 1 to " + MAX_SEARCH
@@ -443,7 +443,7 @@ public final class PubSubInboxService {
      * @return empty if the instance is not running, or its model has no layout
      */
     public Optional<Diagram> diagram(String instance) {
-        return transactions.call(session -> DiagramReader.read(JobText.plane(instance)));
+        return transactions.call(session -> DiagramReader.read(Texts.inBasicPlane(instance)));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.inbox.OperatorMapper.Finished;
 import io.github.flowablepubsub.inbox.OperatorMapper.LockRow;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -99,7 +99,7 @@ public final class Retention {
                         channel,
                         policy.retention().payload(),
                         policy.deduplication().window());
-                rest(begin);
+                Threads.restAsLongAsSince(begin);
             }
             if (lanes) {
                 tidyLanes(channel);
@@ -138,11 +138,6 @@ public final class Retention {
                 .forEach(some -> due.addAll(
                         transactions.call(session -> session.operators().dueForRetention(some))));
         return due;
-    }
-
-    /** Sleeps for as long as has passed since {@code begin}, to leave half of a connection's time to deliveries. */
-    static void rest(long begin) {
-        LockSupport.parkNanos(System.nanoTime() - begin);
     }
 
     /**
@@ -206,7 +201,7 @@ public final class Retention {
         do {
             long begin = System.nanoTime();
             after = tidyLanes(channel, after);
-            rest(begin);
+            Threads.restAsLongAsSince(begin);
         } while (!after.isEmpty() && !Thread.currentThread().isInterrupted());
     }
 
@@ -237,7 +232,7 @@ public final class Retention {
                 List<Long> ids = session.actions().auditOlderThan(TimeUnit.MICROSECONDS.convert(age), BATCH);
                 return ids.isEmpty() ? 0 : session.actions().removeAudit(ids);
             });
-            rest(begin);
+            Threads.restAsLongAsSince(begin);
         } while (rows == BATCH && !Thread.currentThread().isInterrupted());
     }
 }

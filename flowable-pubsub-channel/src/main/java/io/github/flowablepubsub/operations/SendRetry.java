@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.support.Texts;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -28,7 +29,9 @@ record SendRetry(InboxTransactions transactions) {
 
     private static boolean retry(InboxSession session, String job, OperatorAction action) {
         Sends.Send send = new SendQuery(session)
-                .find(null, JobText.plane(job), 1).unsent().stream().findFirst().orElse(null);
+                .find(null, Texts.inBasicPlane(job), 1).unsent().stream()
+                        .findFirst()
+                        .orElse(null);
         if (send == null) {
             return false;
         }
@@ -48,7 +51,7 @@ record SendRetry(InboxTransactions transactions) {
                 "event " + send.event() + " was " + send.state());
         AfterCommit.run(() -> log.info(
                 "Send retried by {} (channel {}, instance {}, job {})",
-                Keys.printable(action.actor()),
+                Texts.printable(action.actor()),
                 channel,
                 send.instance(),
                 job));

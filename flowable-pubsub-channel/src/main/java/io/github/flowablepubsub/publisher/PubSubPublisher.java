@@ -12,12 +12,12 @@ import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.support.LogLimit;
 import io.grpc.Status;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +46,7 @@ public final class PubSubPublisher {
     private final Map<PubSubConnection, TopicAdminClient> clients = new ConcurrentHashMap<>();
 
     /** The channels that have published since startup; only a channel's first event is logged at INFO. */
-    private final Set<String> publishing = ConcurrentHashMap.newKeySet();
+    private final LogLimit<String> publishing = LogLimit.once();
 
     /**
      * Publishes one message and waits for the confirmation.
@@ -78,7 +78,7 @@ public final class PubSubPublisher {
                     .futureCall(request, GrpcCallContext.createDefault().withRetrySettings(retries(timeout)))
                     .get(timeout.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
                     .getMessageIds(0);
-            log.atLevel(publishing.add(channel.key()) ? Level.INFO : Level.DEBUG)
+            log.atLevel(publishing.allows(channel.key()) ? Level.INFO : Level.DEBUG)
                     .log(
                             "Event published to {} as message {}. Channel {} logs later ones at DEBUG",
                             topic,

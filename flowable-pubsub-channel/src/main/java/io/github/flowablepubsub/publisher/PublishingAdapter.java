@@ -9,15 +9,13 @@ import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.channel.OutboundChannelConfig.OrderingKey;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.support.LogLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.context.Context;
@@ -40,8 +38,8 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
     private static final Logger log = LoggerFactory.getLogger(PublishingAdapter.class);
 
     private final OutboundChannelConfig channel;
-    private final AtomicBoolean warned = new AtomicBoolean();
-    private final Set<List<String>> reportedFields = ConcurrentHashMap.newKeySet();
+    private final LogLimit<String> warned = LogLimit.once();
+    private final LogLimit<List<String>> reportedFields = LogLimit.once();
     private final PubSubPublisher publisher;
     private final Connections connections;
     private final Tracing tracing;
@@ -127,7 +125,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         if (id != null) {
             return id.toString();
         }
-        if (warned.compareAndSet(false, true)) {
+        if (warned.allows(channel.key())) {
             log.warn(
                     "Channel {} is sent an event within a transaction, by a task with sendSynchronously or by a case. The event is"
                             + " out even if the transaction rolls back, and has another id when it is sent again. See"
@@ -165,7 +163,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         List<EventPayloadInstance> fields = event.getPayloadInstances().stream()
                 .filter(field -> field.getDefinitionName().equals(name))
                 .toList();
-        if (name != null && fields.isEmpty() && reportedFields.add(List.of(event.getEventKey(), option))) {
+        if (name != null && fields.isEmpty() && reportedFields.allows(List.of(event.getEventKey(), option))) {
             log.warn(
                     "Channel {}: {} {} has no effect on event {}, which is sent without that field. Correct the name, or declare the field and set it in the task",
                     channel.key(),

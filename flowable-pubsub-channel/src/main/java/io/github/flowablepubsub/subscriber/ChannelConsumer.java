@@ -1,16 +1,17 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
-import com.google.common.base.Throwables;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.delivery.KeyReader;
-import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,9 +41,6 @@ final class ChannelConsumer {
     /** Until the next start, after one that failed. */
     private static final Duration RESTART = Duration.ofSeconds(3);
 
-    /** Between two log lines, as long as something is wrong. */
-    private static final Duration REMINDER = Duration.ofMinutes(1);
-
     private final RegisteredChannel channel;
     private final String subscription;
     private final MessageIntake intake;
@@ -70,7 +68,8 @@ final class ChannelConsumer {
     ;
 
     private volatile Instant nextStart = Instant.MIN;
-    private @Nullable Instant lastTold;
+    private final LogLimit<String> reminders = LogLimit.perMinute(1);
+    private boolean failureReported;
 
     private final SubscriptionCheck check;
     private final StallDetector stalls;
@@ -90,7 +89,7 @@ final class ChannelConsumer {
     void start() {
         shared.connections().autoCreate().subscription(subscription);
         looks = shared.scheduler()
-                .scheduleWithFixedDelay(Workers.surviving(this::look), 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(Threads.surviving(this::look), 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
         check(channel);
     }
 
@@ -127,7 +126,7 @@ final class ChannelConsumer {
                 follow(current);
             }
         } catch (Throwable e) {
-            restart(Throwables.getRootCause(e).toString());
+            restart(Causes.root(e).toString());
         }
     }
 
@@ -286,16 +285,17 @@ final class ChannelConsumer {
         }
         condition = new Condition(state, before.state() == state ? before.since() : since, error);
         if (error == null) {
-            if (lastTold != null) {
-                lastTold = null;
+            if (failureReported) {
+                failureReported = false;
+                reminders.reset();
                 log.info("Channel {} consumes {} again", channel.id(), subscription);
                 shared.events().publish(new InboxEvent.ConsumerRecovered(channel.id(), subscription));
             }
-        } else if (lastTold == null || lastTold.plus(REMINDER).isBefore(Instant.now())) {
-            if (lastTold == null) {
+        } else if (reminders.allows(subscription)) {
+            if (!failureReported) {
                 shared.events().publish(new InboxEvent.ConsumerFailed(channel.id(), subscription, error));
             }
-            lastTold = Instant.now();
+            failureReported = true;
             log.warn(
                     "Channel {} consumes nothing from {} since {}, and keeps retrying: {}",
                     channel.id(),

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
     }
 
     private void stop(List<Consumers> some) {
-        ExecutorService threads = Executors.newCachedThreadPool();
+        ExecutorService threads = Executors.newCachedThreadPool(Threads.numbered("pubsub-stop-%d"));
         try {
             var unused = threads.invokeAll(some.stream()
                     .flatMap(one -> one.all().stream())

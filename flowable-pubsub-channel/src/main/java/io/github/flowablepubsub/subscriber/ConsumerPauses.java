@@ -7,10 +7,10 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.PausedChannels;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,7 @@ public final class ConsumerPauses {
     String reason(ChannelId channel) {
         ChannelPause pause = paused.find(channel).orElse(null);
         if (pause != null && (pause.scope() == ChannelPause.Scope.CONSUMPTION || acksAfterCorrelation(channel))) {
-            return "it was paused by " + Keys.printable(pause.actor());
+            return "it was paused by " + Texts.printable(pause.actor());
         }
         return atBacklog.contains(channel)
                 ? "it has more unfinished messages than consumer.pauseAtBacklog, and resumes below half of that or when only waiting ones are left"

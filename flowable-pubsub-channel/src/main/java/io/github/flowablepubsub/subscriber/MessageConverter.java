@@ -11,10 +11,11 @@ import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -51,7 +52,7 @@ record MessageConverter(MessageStore store) {
             try {
                 return read(channel, received);
             } catch (RuntimeException | Error e) {
-                if (tries < MAX_TRIES_OUT_OF_MEMORY && DatabaseFailures.isOutOfMemory(e)) {
+                if (tries < MAX_TRIES_OUT_OF_MEMORY && Causes.include(e, OutOfMemoryError.class)) {
                     Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(tries));
                 } else if (tries < MAX_TRIES && DatabaseFailures.isDatabasesFault(e)) {
                     store.probe(); // it may be another database, which the app's filter or deserializer asks
@@ -77,7 +78,7 @@ record MessageConverter(MessageStore store) {
 
     /** A stored message gets its keys before it is delivered. One that is delivered directly cannot do without, and is nacked. */
     private NewMessage unread(RegisteredChannel channel, Received received, Throwable failure) {
-        String names = DatabaseFailures.exceptionNames(failure);
+        String names = Causes.names(failure);
         if (isDirect(channel)) {
             Incoming incoming = incoming(received.message());
             return received.keys()
@@ -109,7 +110,7 @@ record MessageConverter(MessageStore store) {
                 message.getData().toByteArray(),
                 message.getAttributesMap(),
                 message.getMessageId(),
-                orderingKey.isEmpty() ? null : Keys.text(orderingKey, 1024),
+                orderingKey.isEmpty() ? null : Texts.storable(orderingKey, 1024),
                 // As exact as databases keep it: by its id and this time a message is recognised when it comes again.
                 Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
                         .truncatedTo(ChronoUnit.MICROS)
@@ -156,10 +157,11 @@ record MessageConverter(MessageStore store) {
         String source = attributes.get(DEAD_LETTER_SOURCE + "Subscription");
         return source == null
                 ? "Its channel parks what arrives (policy.parking.onArrival)"
-                : Keys.text(
-                        "Pub/Sub gave it up on subscription " + Keys.printable(source) + " of project "
-                                + Keys.printable(attributes.get(DEAD_LETTER_SOURCE + "SubscriptionProject")) + " after "
-                                + Keys.printable(attributes.get(DEAD_LETTER_SOURCE + "DeliveryCount")) + " deliveries",
+                : Texts.storable(
+                        "Pub/Sub gave it up on subscription " + Texts.printable(source) + " of project "
+                                + Texts.printable(attributes.get(DEAD_LETTER_SOURCE + "SubscriptionProject"))
+                                + " after "
+                                + Texts.printable(attributes.get(DEAD_LETTER_SOURCE + "DeliveryCount")) + " deliveries",
                         MAX_ERROR);
     }
 }

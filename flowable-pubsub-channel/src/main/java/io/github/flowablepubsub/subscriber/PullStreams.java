@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.common.base.Throwables;
 import com.google.pubsub.v1.StreamingPullResponse;
 import io.github.flowablepubsub.connection.Advice;
+import io.github.flowablepubsub.support.Causes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -114,7 +114,7 @@ final class PullStreams implements ClientInterceptor {
     private static String text(Status status) {
         return status.getCode()
                 + (status.getDescription() == null ? "" : " " + status.getDescription())
-                + (status.getCause() == null ? "" : ": " + Throwables.getRootCause(status.getCause()));
+                + (status.getCause() == null ? "" : ": " + Causes.root(status.getCause()));
     }
 
     /** Ends streams that have brought no message for so long, for they may be dead without saying so; new ones follow. */

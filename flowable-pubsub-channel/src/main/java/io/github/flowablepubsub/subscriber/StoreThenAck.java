@@ -3,7 +3,6 @@ package io.github.flowablepubsub.subscriber;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.KeyReader;
-import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
@@ -12,6 +11,9 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,12 +67,12 @@ final class StoreThenAck extends MessageIntake {
     /** Lanes of this batch in which the application's hook has refused a message. Later ones must not overtake it. */
     private final Set<Lane> refusedByHook = new HashSet<>();
 
-    private long nextUnstorableLine = System.nanoTime();
-    private long nextHookLine = System.nanoTime();
+    private final LogLimit<ChannelId> unstorableLines = LogLimit.perMinute(1);
+    private final LogLimit<ChannelId> hookLines = LogLimit.perMinute(1);
 
     StoreThenAck(ChannelId channel, ConsumerManager.Shared shared) {
         super(channel, shared);
-        this.thread = Workers.onDemand("pubsub-store-" + channel.key(), 1);
+        this.thread = Threads.onDemand("pubsub-store-" + channel.key(), 1);
     }
 
     @Override
@@ -86,7 +88,7 @@ final class StoreThenAck extends MessageIntake {
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             try {
-                thread.execute(Workers.surviving(this::drain));
+                thread.execute(Threads.surviving(this::drain));
             } catch (RejectedExecutionException stopped) {
                 nackAll();
             } catch (OutOfMemoryError e) {
@@ -315,8 +317,7 @@ final class StoreThenAck extends MessageIntake {
         if (unstorable.size() < MAX_NAMED) {
             unstorable.put(received.message().getMessageId(), received.size());
         }
-        if (System.nanoTime() - nextUnstorableLine >= 0) {
-            nextUnstorableLine = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        if (unstorableLines.allows(channel)) {
             log.error(
                     "The inbox can't take messages of channel {}; they stay in Pub/Sub, which delivers them again after its"
                             + " retry policy's back-off. Later messages are delivered before them. Ids and bytes: {}. {}{}",
@@ -331,14 +332,13 @@ final class StoreThenAck extends MessageIntake {
     /** Once a minute: without a retry policy the message comes back at once. */
     private void reportHookFailure(Item item, Throwable failure) {
         log.debug("Failure of the StoreHook", failure);
-        if (System.nanoTime() - nextHookLine >= 0) {
-            nextHookLine = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        if (hookLines.allows(channel)) {
             log.error(
                     "The StoreHook failed for message {} of channel {}: {}. The message is nacked, and Pub/Sub"
                             + " redelivers it. Fix the hook; its exception is logged at DEBUG",
                     item.row().messageId(),
                     channel,
-                    DatabaseFailures.exceptionNames(failure));
+                    Causes.names(failure));
         }
     }
 

@@ -12,6 +12,8 @@ import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Threads;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ final class SubscriptionCheck {
 
     private final String name;
     private final Connections connections;
-    private final AtomicBoolean rolesReported = new AtomicBoolean();
+    private final LogLimit<String> uncheckedRoles = LogLimit.once();
     private volatile List<String> findings = List.of();
     private volatile @Nullable String fatalFinding;
     private volatile Instant next = Instant.MAX;
@@ -66,10 +67,9 @@ final class SubscriptionCheck {
     /** Reads the settings on a thread of its own, and logs new findings. */
     void start(RegisteredChannel channel) {
         next = Instant.now().plus(INTERVAL);
-        Thread thread =
-                new Thread(() -> run(channel), "pubsub-check-" + channel.id().key());
-        thread.setDaemon(true);
-        thread.start();
+        Threads.named("pubsub-check-" + channel.id().key())
+                .newThread(() -> run(channel))
+                .start();
     }
 
     private synchronized void run(RegisteredChannel channel) {
@@ -206,7 +206,7 @@ final class SubscriptionCheck {
             }
         } catch (PermissionDeniedException e) {
             // No finding: an app with the recommended roles may not read IAM policies.
-            if (rolesReported.compareAndSet(false, true)) {
+            if (uncheckedRoles.allows(name)) {
                 log.info(
                         "The dead-letter permissions of subscription {} are not checked: that needs roles/iam.securityReviewer",
                         name);

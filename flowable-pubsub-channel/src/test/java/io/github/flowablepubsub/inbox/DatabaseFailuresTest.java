@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLException;
 import org.flowable.common.engine.api.FlowableException;
 import org.junit.jupiter.api.Test;
@@ -92,9 +93,9 @@ class DatabaseFailuresTest {
         for (int links = 1; links < 100; links++) {
             outermost = new RuntimeException(outermost);
         }
-        assertThat(DatabaseFailures.chain(outermost)).hasSize(100);
+        assertThat(Causes.chain(outermost)).hasSize(100);
         assertThat(DatabaseFailures.kind(outermost)).isNotEqualTo(FailureKind.PROCESS);
-        assertThat(DatabaseFailures.chain(new RuntimeException(outermost))).hasSize(100);
+        assertThat(Causes.chain(new RuntimeException(outermost))).hasSize(100);
         assertThat(DatabaseFailures.kind(new RuntimeException(outermost))).isEqualTo(FailureKind.PROCESS);
     }
 }

@@ -2,17 +2,16 @@ package io.github.flowablepubsub.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.delivery.Workers;
 import io.github.flowablepubsub.lab.LogLines;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class WorkersTest {
+class ThreadsTest {
     @Test
     void aLoopThatThrowsAnErrorIsReportedAndStartsOver() throws InterruptedException {
         AtomicInteger runs = new AtomicInteger();
         try (LogLines log = new LogLines()) {
-            Thread thread = Workers.thread("worker", () -> {
+            Thread thread = Threads.thread("worker", () -> {
                 if (runs.incrementAndGet() == 1) {
                     throw new OutOfMemoryError();
                 }

@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.support;
+
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.Internal;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Walks the cause chain of a failure. Flowable, MyBatis and Spring each wrap what went wrong. */
+@Internal
+public final class Causes {
+
+    /** Foreign exceptions may form a cycle, or a chain that never ends. */
+    private static final int MAX_LINKS = 100;
+
+    private static final int MAX_NAMES = 10;
+
+    private Causes() {}
+
+    /** Returns a failure and its causes, outermost first, with the further exceptions of a statement batch. */
+    public static List<Throwable> chain(Throwable failure) {
+        List<Throwable> links = new ArrayList<>();
+        follow(failure, links);
+        return links;
+    }
+
+    private static void follow(@Nullable Throwable failure, List<Throwable> links) {
+        if (failure != null && links.size() < MAX_LINKS && links.stream().noneMatch(link -> link == failure)) {
+            links.add(failure);
+            if (failure instanceof SQLException sql) {
+                follow(sql.getNextException(), links);
+            }
+            follow(failure.getCause(), links);
+        }
+    }
+
+    public static Throwable root(Throwable failure) {
+        return Iterables.getLast(chain(failure));
+    }
+
+    public static boolean include(Throwable failure, Class<? extends Throwable> type) {
+        return chain(failure).stream().anyMatch(type::isInstance);
+    }
+
+    /** Names the exceptions of a failure, outermost first. It leaves out their messages, which may quote a body. */
+    public static String names(Throwable failure) {
+        return chain(failure).stream()
+                .limit(MAX_NAMES)
+                .map(link -> link.getClass().getName() + sqlState(link))
+                .collect(Collectors.joining(", caused by "));
+    }
+
+    /** Returns the SQLState as a suffix for the exception's name; empty for other exceptions. */
+    public static String sqlState(Throwable link) {
+        return link instanceof SQLException sql ? " [" + sql.getSQLState() + "]" : "";
+    }
+}

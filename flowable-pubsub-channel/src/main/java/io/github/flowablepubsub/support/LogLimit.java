@@ -1,0 +1,67 @@
+package io.github.flowablepubsub.support;
+
+import com.google.common.math.IntMath;
+import io.github.flowablepubsub.Internal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a recurring event from flooding the log. The caller logs what it does not allow at DEBUG, or not at all. Thread safe. */
+@Internal
+public final class LogLimit<K> {
+
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final int lines;
+    private final @Nullable Duration period;
+    private final Map<K, Window> windows = new HashMap<>();
+
+    private static final class Window {
+        long start = System.nanoTime();
+        int allowed;
+        int suppressed;
+    }
+
+    private LogLimit(int lines, @Nullable Duration period) {
+        this.lines = lines;
+        this.period = period;
+    }
+
+    /** Allows one line for each key. The keys are kept, so they must be few. */
+    public static <K> LogLimit<K> once() {
+        return new LogLimit<>(1, null);
+    }
+
+    /** Allows so many lines a minute for each key. */
+    public static <K> LogLimit<K> perMinute(int lines) {
+        return new LogLimit<>(lines, MINUTE);
+    }
+
+    /** Counts an event, and returns whether it gets a line of its own. */
+    public synchronized boolean allows(K key) {
+        Window window = windows.computeIfAbsent(key, any -> new Window());
+        if (period != null && System.nanoTime() - window.start >= period.toNanos()) {
+            window.start = System.nanoTime();
+            window.allowed = 0;
+        }
+        if (window.allowed < lines) {
+            window.allowed++;
+            return true;
+        }
+        window.suppressed = IntMath.saturatedAdd(window.suppressed, 1);
+        return false;
+    }
+
+    /** Starts over for all keys, and returns how many events of each had no line, for a summary. */
+    public synchronized Map<K, Integer> reset() {
+        Map<K, Integer> suppressed = new HashMap<>();
+        windows.forEach((key, window) -> {
+            if (window.suppressed > 0) {
+                suppressed.put(key, window.suppressed);
+            }
+        });
+        windows.clear();
+        return suppressed;
+    }
+}

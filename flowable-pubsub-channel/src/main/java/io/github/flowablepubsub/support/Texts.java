@@ -1,0 +1,40 @@
+package io.github.flowablepubsub.support;
+
+import io.github.flowablepubsub.Internal;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Makes foreign text safe for columns and log lines. */
+@Internal
+public final class Texts {
+
+    private static final int MAX_PRINTED = 1000;
+
+    /** NUL characters and lone surrogates. */
+    private static final Pattern REFUSED = Pattern.compile("[\\x00\\p{Cs}]");
+
+    private static final Pattern UNPRINTABLE = Pattern.compile("\\p{Cntrl}|\\p{Zl}|\\p{Zp}");
+
+    private Texts() {}
+
+    /** Replaces the characters that some database refuses with U+FFFD. */
+    public static String storable(String text) {
+        return REFUSED.matcher(text).replaceAll("\uFFFD");
+    }
+
+    /** Cuts text to a column's length, and replaces the characters that some database refuses. */
+    public static String storable(String text, int maxLength) {
+        return storable(text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text);
+    }
+
+    /** Replaces the characters that some database refuses, and those outside Unicode's basic plane, which Flowable's tables on MySQL can't hold. */
+    public static String inBasicPlane(String text) {
+        return storable(text).replaceAll("[^\\x{0}-\\x{FFFF}]", "\uFFFD");
+    }
+
+    /** Replaces control characters, which could forge log lines, and cuts long values. */
+    public static String printable(@Nullable String value) {
+        String text = UNPRINTABLE.matcher(String.valueOf(value)).replaceAll("?");
+        return text.length() > MAX_PRINTED ? text.substring(0, MAX_PRINTED) + "…" : text;
+    }
+}

@@ -1,0 +1,81 @@
+package io.github.flowablepubsub.support;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the plugin's threads: named daemons that outlive errors. A loop's own handler can fail too, for example when the heap is full while it logs. */
+@Internal
+public final class Threads {
+    private static final Logger log = LoggerFactory.getLogger(Threads.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private Threads() {}
+
+    /** Returns a factory for daemon threads of one name. */
+    public static ThreadFactory named(String name) {
+        return numbered(name.replace("%", "%%"));
+    }
+
+    /** Returns a factory for daemon threads, in whose name {@code %d} stands for a number. */
+    public static ThreadFactory numbered(String nameFormat) {
+        return new ThreadFactoryBuilder()
+                .setNameFormat(nameFormat)
+                .setDaemon(true)
+                .build();
+    }
+
+    /** Returns a thread, not yet started, that runs the loop again until it returns normally. */
+    public static Thread thread(String name, Runnable loop) {
+        return named(name).newThread(() -> {
+            while (!completes(loop)) {
+                Uninterruptibles.sleepUninterruptibly(PAUSE);
+            }
+        });
+    }
+
+    /** Sleeps for as long as has passed since this {@code System.nanoTime()}, so that batch work leaves half of its time to deliveries. */
+    public static void restAsLongAsSince(long begin) {
+        LockSupport.parkNanos(System.nanoTime() - begin);
+    }
+
+    /** Up to so many daemon threads, which end when they are idle. */
+    public static ExecutorService onDemand(String name, int threads) {
+        var executor =
+                new ThreadPoolExecutor(threads, threads, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** For a periodic task, which its executor would cancel silently at the first exception. */
+    public static Runnable surviving(Runnable task) {
+        return () -> completes(task);
+    }
+
+    private static boolean completes(Runnable work) {
+        try {
+            work.run();
+            return true;
+        } catch (Throwable failure) {
+            try {
+                log.error(
+                        "Thread {} failed, and starts over: {}",
+                        Thread.currentThread().getName(),
+                        Causes.names(failure));
+                log.debug("Failure of a worker", failure);
+            } catch (OutOfMemoryError stillFull) {
+                // Going on matters more than the log line.
+            }
+            return false;
+        }
+    }
+}
