@@ -1,11 +1,11 @@
 package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxMapper;
-import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.InboxMapper;
+import io.github.flowablepubsub.store.InboxRow;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;

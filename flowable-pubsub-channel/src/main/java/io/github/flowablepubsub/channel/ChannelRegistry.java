@@ -3,7 +3,7 @@ package io.github.flowablepubsub.channel;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

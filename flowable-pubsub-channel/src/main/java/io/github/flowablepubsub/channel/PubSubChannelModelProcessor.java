@@ -2,7 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
-import io.github.flowablepubsub.inbox.AfterCommit;
+import io.github.flowablepubsub.store.AfterCommit;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;

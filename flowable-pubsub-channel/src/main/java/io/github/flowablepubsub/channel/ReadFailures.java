@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.channel;
 
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;

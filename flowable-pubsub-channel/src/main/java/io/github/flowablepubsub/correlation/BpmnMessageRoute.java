@@ -2,11 +2,11 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.inbox.EngineMapper;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.inbox.VariableValue;
+import io.github.flowablepubsub.store.EngineMapper;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.MatchKeys;
+import io.github.flowablepubsub.store.VariableValue;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
-import io.github.flowablepubsub.inbox.Triggered;
+import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

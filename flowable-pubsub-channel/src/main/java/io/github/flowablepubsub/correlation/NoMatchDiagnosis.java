@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.inbox.Triggered;
+import io.github.flowablepubsub.store.MatchKeys;
+import io.github.flowablepubsub.store.Triggered;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.inbox.MatchKeys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.MatchKeys;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

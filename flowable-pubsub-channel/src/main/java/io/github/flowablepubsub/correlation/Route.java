@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
-import io.github.flowablepubsub.inbox.MatchKeys;
+import io.github.flowablepubsub.store.MatchKeys;
 import java.util.List;
 import java.util.Set;
 import org.flowable.eventregistry.api.runtime.EventInstance;

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.inbox.AfterCommit;
-import io.github.flowablepubsub.inbox.MatchKeys;
+import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.store.MatchKeys;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
-import io.github.flowablepubsub.inbox.Triggered;
+import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;

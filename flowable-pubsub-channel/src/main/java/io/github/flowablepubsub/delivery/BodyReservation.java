@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 

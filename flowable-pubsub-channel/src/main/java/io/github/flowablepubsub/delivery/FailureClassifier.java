@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**

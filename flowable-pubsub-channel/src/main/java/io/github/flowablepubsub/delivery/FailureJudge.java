@@ -2,8 +2,8 @@ package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.LostRaceException;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

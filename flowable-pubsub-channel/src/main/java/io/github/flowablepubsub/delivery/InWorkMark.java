@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

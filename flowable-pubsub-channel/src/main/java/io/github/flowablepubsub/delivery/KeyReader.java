@@ -10,9 +10,9 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.MessageStore;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -2,13 +2,13 @@ package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
-import io.github.flowablepubsub.inbox.InboxMapper;
-import io.github.flowablepubsub.inbox.InboxMapper.Position;
 import io.github.flowablepubsub.inbox.InboxMessage;
-import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.store.InboxMapper;
+import io.github.flowablepubsub.store.InboxMapper.Position;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;

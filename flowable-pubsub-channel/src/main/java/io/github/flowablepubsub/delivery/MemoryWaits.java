@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.inbox.EngineMapper.MatchKey;
-import io.github.flowablepubsub.inbox.InboxMapper;
-import io.github.flowablepubsub.inbox.InboxMapper.WaitingRow;
-import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.EngineMapper.MatchKey;
+import io.github.flowablepubsub.store.InboxMapper;
+import io.github.flowablepubsub.store.InboxMapper.WaitingRow;
+import io.github.flowablepubsub.store.InboxTransactions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;

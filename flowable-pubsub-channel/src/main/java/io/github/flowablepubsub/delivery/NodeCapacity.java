@@ -5,7 +5,6 @@ import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.MessageMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

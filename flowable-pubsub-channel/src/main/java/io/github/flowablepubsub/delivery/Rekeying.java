@@ -5,14 +5,14 @@ import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.MessageStore;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Texts;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;

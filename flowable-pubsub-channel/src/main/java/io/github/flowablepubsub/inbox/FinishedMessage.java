@@ -1,8 +1,7 @@
 package io.github.flowablepubsub.inbox;
 
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * A {@code DONE} or {@code DISCARDED} message as an {@link ArchiveHook} gets it. Body and attributes are read on
@@ -11,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 public final class FinishedMessage {
 
     private final InboxMessage message;
-    private volatile @Nullable InboxSession session;
+    private final Supplier<InboxContent> content;
 
-    FinishedMessage(InboxMessage message, InboxSession session) {
+    FinishedMessage(InboxMessage message, Supplier<InboxContent> content) {
         this.message = message;
-        this.session = session;
+        this.content = content;
     }
 
     /** Returns the message's row without body and attributes. Still usable after the hook has returned. */
@@ -29,7 +28,7 @@ public final class FinishedMessage {
      * @throws IllegalStateException if the archive hook has already returned
      */
     public byte[] body() {
-        return content().body();
+        return content.get().body();
     }
 
     /**
@@ -38,20 +37,7 @@ public final class FinishedMessage {
      * @throws IllegalStateException if the archive hook has already returned
      */
     public Map<String, String> attributes() {
-        return content().attributeMap();
-    }
-
-    private InboxContent content() {
-        InboxSession current = session;
-        if (current == null) {
-            throw new IllegalStateException(
-                    "The transaction of " + this + " has ended; read its content before the archive hook returns");
-        }
-        return Objects.requireNonNull(current.operators().content(message.id()), "the row is locked");
-    }
-
-    void detach() {
-        session = null;
+        return content.get().attributeMap();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.inbox;
 
+import io.github.flowablepubsub.support.Micros;
 import java.time.OffsetDateTime;
 import org.apache.ibatis.annotations.AutomapConstructor;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +158,7 @@ public record InboxMessage(
     public record Seen(long id, MessageState state, int attempts, @Nullable OffsetDateTime nextAttempt) {
         /** Returns the time of the next attempt in microseconds since 1970, or -1 if there is none. */
         public long micros() {
-            return nextAttempt == null ? -1 : MicrosTypeHandler.micros(nextAttempt);
+            return nextAttempt == null ? -1 : Micros.of(nextAttempt);
         }
     }
 }

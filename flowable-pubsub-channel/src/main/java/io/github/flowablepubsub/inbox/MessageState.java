@@ -36,12 +36,4 @@ public enum MessageState {
     public boolean isOutOfQueue() {
         return this == DONE || this == DISCARDED || this == PARKED;
     }
-
-    /** Throws {@code IllegalStateException} unless {@link #successors()} allows the transition. */
-    void requireSuccessor(MessageState to, long rowId) {
-        if (!successors().contains(to)) {
-            throw new IllegalStateException("Inbox row " + rowId + " can't change from " + this + " to " + to
-                    + "; allowed: " + successors() + ". This is a defect of the caller.");
-        }
-    }
 }

@@ -57,29 +57,6 @@ public record NewMessage(
                         + Keys.sha256(headers.getBytes(StandardCharsets.UTF_8)).substring(HALF_HASH);
     }
 
-    /** Returns whether the message with the given {@link #bodyHash} has the same body as this one, ignoring headers. */
-    boolean hasBodyOf(@Nullable String otherHash) {
-        return otherHash != null && bodyHash.regionMatches(0, otherHash, 0, HALF_HASH);
-    }
-
-    /** Returns a copy with another message id, deduplication key, reason and error. */
-    NewMessage with(String id, @Nullable String key, @Nullable Reason why, @Nullable String text) {
-        return new NewMessage(
-                channel,
-                tenantId,
-                id,
-                eventKey,
-                correlationKey,
-                orderKey,
-                content,
-                bodyHash,
-                orderingKey,
-                publishedAt,
-                key,
-                why,
-                text);
-    }
-
     /**
      * Returns the state in which the message is stored: {@code OPEN} without a reason, {@code DISCARDED} if it was
      * filtered out, otherwise {@code PARKED}.

@@ -1,8 +1,5 @@
 /**
- * The inbox table: rows in, rows out, in the engine's own transactions.
- *
- * <p>Comes in: messages to store, guarded state changes. Goes out: the next row of a lane, lanes with due work. Must not
- * know: Pub/Sub, the event registry, policy. It imports no other package of this project.
+ * The public model of the inbox: messages, their states and reasons, filters and hooks. It runs no SQL.
  */
 @NullMarked
 package io.github.flowablepubsub.inbox;

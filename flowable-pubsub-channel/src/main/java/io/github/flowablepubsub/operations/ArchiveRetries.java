@@ -4,7 +4,7 @@ import com.google.common.base.Ticker;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Causes;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
-import io.github.flowablepubsub.inbox.InboxTransactions;
-import io.github.flowablepubsub.inbox.PausedChannels;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

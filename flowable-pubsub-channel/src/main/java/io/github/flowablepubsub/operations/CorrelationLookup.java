@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.inbox.InstanceMapper;
+import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.operations;
 
-import io.github.flowablepubsub.inbox.ActionMapper;
-import io.github.flowablepubsub.inbox.InboxSession;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.inbox.ActionMapper;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.InstanceMapper;
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.inbox.Triggered;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper;
+import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.InstanceMapper;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

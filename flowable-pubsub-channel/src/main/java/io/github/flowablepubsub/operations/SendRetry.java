@@ -1,11 +1,11 @@
 package io.github.flowablepubsub.operations;
 
-import io.github.flowablepubsub.inbox.ActionMapper;
-import io.github.flowablepubsub.inbox.AfterCommit;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;

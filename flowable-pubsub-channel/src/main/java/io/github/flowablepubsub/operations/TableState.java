@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.InboxFilter;
-import io.github.flowablepubsub.inbox.InboxTransactions;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.OperatorMapper;
-import io.github.flowablepubsub.inbox.OperatorMapper.Count;
-import io.github.flowablepubsub.inbox.OperatorMapper.Oldest;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.OperatorMapper;
+import io.github.flowablepubsub.store.OperatorMapper.Count;
+import io.github.flowablepubsub.store.OperatorMapper.Oldest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

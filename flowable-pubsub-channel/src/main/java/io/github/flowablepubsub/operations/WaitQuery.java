@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.inbox.InboxSession;
-import io.github.flowablepubsub.inbox.InstanceMapper;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

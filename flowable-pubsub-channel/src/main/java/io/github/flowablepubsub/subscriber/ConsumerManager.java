@@ -13,7 +13,7 @@ import io.github.flowablepubsub.delivery.NodeCapacity;
 import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.HashSet;

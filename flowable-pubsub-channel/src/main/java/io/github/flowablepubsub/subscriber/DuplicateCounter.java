@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.MessageStore;
+import io.github.flowablepubsub.store.MessageStore;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

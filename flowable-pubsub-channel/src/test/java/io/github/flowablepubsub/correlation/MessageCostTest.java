@@ -2,12 +2,12 @@ package io.github.flowablepubsub.correlation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.inbox.EngineMapper;
-import io.github.flowablepubsub.inbox.VariableValue;
 import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.StatementCost;
+import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.VariableValue;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
-import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.inbox.RowChange;
 import io.github.flowablepubsub.lab.InboxTable;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;

@@ -3,13 +3,11 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.inbox.MessageStore;
-import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.operations.Retention;
+import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,9 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;
-import io.github.flowablepubsub.inbox.InboxMapper.DueRow;
-import io.github.flowablepubsub.inbox.InboxRow;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.RowChange;
+import io.github.flowablepubsub.store.InboxMapper.DueFrom;
+import io.github.flowablepubsub.store.InboxMapper.DueRow;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxRow;
-import io.github.flowablepubsub.inbox.InboxSession;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.inbox.RowChange;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;

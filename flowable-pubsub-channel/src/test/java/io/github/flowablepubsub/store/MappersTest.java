@@ -3,7 +3,6 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.flowablepubsub.inbox.InboxTransactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;

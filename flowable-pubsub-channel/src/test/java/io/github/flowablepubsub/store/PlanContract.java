@@ -3,14 +3,11 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.EngineMapper;
 import io.github.flowablepubsub.inbox.InboxFilter;
-import io.github.flowablepubsub.inbox.InboxMapper;
-import io.github.flowablepubsub.inbox.InboxMapper.DueFrom;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.lab.StatementCost;
+import io.github.flowablepubsub.store.InboxMapper.DueFrom;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.OperatorMapper;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.operations.Retention;
 import java.sql.Connection;

@@ -2,15 +2,15 @@ package io.github.flowablepubsub.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.DatabaseFailures;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageStore.Deduplicated;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxMapper.WaitingRow;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.store.InboxMapper.WaitingRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

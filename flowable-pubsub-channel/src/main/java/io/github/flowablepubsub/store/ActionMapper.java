@@ -1,0 +1,82 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.NewMessage;
+import java.time.OffsetDateTime;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Statements for operator actions: the audit trail, pauses and edits. */
+@Internal
+public interface ActionMapper {
+
+    /** What an audit entry is about. */
+    record Subject(
+            ChannelId channel,
+            @Nullable Long row,
+            @Nullable String messageId,
+            @Nullable String correlationKey,
+            @Nullable String instance) {
+        public static Subject of(InboxMessage message, @Nullable String instance) {
+            return new Subject(
+                    message.channel(), message.id(), message.messageId(), message.correlationKey(), instance);
+        }
+
+        public static Subject of(ChannelId channel, @Nullable String instance) {
+            return new Subject(channel, null, null, null, instance);
+        }
+    }
+
+    int audit(Subject subject, String action, @Nullable String actor, @Nullable String why, @Nullable String detail);
+
+    /** Newest first. */
+    List<AuditEntry> auditPage(long before, int limit);
+
+    /** Indexed columns of the audit trail. */
+    enum AuditColumn {
+        INBOX_ID_,
+        MESSAGE_ID_,
+        CORRELATION_KEY_,
+        INSTANCE_ID_
+    }
+
+    List<AuditEntry> auditBy(AuditColumn by, Collection<?> values, int limit);
+
+    List<Long> auditOlderThan(long micros, int limit);
+
+    int removeAudit(Collection<Long> ids);
+
+    List<ChannelPause> pauses();
+
+    /** A null scope resumes the channel. Its row stays, for {@link #pauseChangedAt}. */
+    int updatePause(ChannelId channel, @Nullable String scope, String actor, @Nullable String why);
+
+    int insertPause(ChannelId channel, String scope, String actor, @Nullable String why);
+
+    /** When the channel was last paused or resumed. */
+    @Nullable
+    OffsetDateTime pauseChangedAt(ChannelId channel);
+
+    /** Does nothing if the message has been edited before. */
+    int keepOriginal(long id, byte[] body);
+
+    @Nullable
+    InboxContent original(long id);
+
+    /** The deduplication keys that a row holds for its present and its original content, and the hash of the present one. */
+    record DedupKeys(Long id, @Nullable String current, @Nullable String original, String bodyHash) {}
+
+    DedupKeys dedupKeys(long id);
+
+    /** Replaces the content of a row, and leaves it without a deduplication key. */
+    int edit(long id, NewMessage message);
+
+    /** The deduplication keys that edited messages hold for their originals. */
+    List<OperatorMapper.Finished> originalKeys(Collection<Long> ids);
+}

@@ -1,0 +1,71 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import org.flowable.common.engine.impl.cfg.TransactionContext;
+import org.flowable.common.engine.impl.cfg.TransactionState;
+import org.flowable.common.engine.impl.cfg.standalone.StandaloneMybatisTransactionContext;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
+
+/**
+ * Work that runs once the engine's transaction has committed. On a plain engine it is a close listener: Flowable's transaction listeners
+ * take a second connection while the first is still held, which deadlocks a small pool.
+ */
+@Internal
+public final class AfterCommit implements CommandContextCloseListener {
+
+    private final Runnable work;
+    private boolean ran;
+
+    private AfterCommit(Runnable work) {
+        this.work = work;
+    }
+
+    /** Runs the work after the current command's commit, on its thread; at once without a transaction. The work must not throw. */
+    public static void run(Runnable work) {
+        TransactionContext transaction = Context.getTransactionContext();
+        if (transaction == null) {
+            work.run();
+            return;
+        }
+        AfterCommit callback = new AfterCommit(work);
+        InboxCommand.track(Context.getCommandContext(), callback);
+        if (transaction instanceof StandaloneMybatisTransactionContext) {
+            Context.getCommandContext().addCloseListener(callback);
+        } else {
+            transaction.addTransactionListener(TransactionState.COMMITTED, context -> callback.runOnce());
+        }
+    }
+
+    void runOnce() {
+        if (!ran) {
+            ran = true;
+            work.run();
+        }
+    }
+
+    @Override
+    public void closed(CommandContext context) {
+        runOnce();
+    }
+
+    @Override
+    public void closeFailure(CommandContext context) {}
+
+    @Override
+    public void closing(CommandContext context) {}
+
+    @Override
+    public void afterSessionsFlush(CommandContext context) {}
+
+    @Override
+    public Integer order() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean multipleAllowed() {
+        return true;
+    }
+}

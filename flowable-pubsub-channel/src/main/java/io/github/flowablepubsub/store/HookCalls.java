@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ArchiveHook;
+import io.github.flowablepubsub.inbox.FinishedMessage;
+import io.github.flowablepubsub.inbox.FinishedMessages;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.StoreHook;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+
+/** Calls the application's hooks in the running transaction. Any failure is thrown as a {@link HookFailedException}. */
+@Internal
+public final class HookCalls {
+
+    private HookCalls() {}
+
+    /** Call after these messages of one channel were inserted. */
+    public static void storing(List<StoreHook> hooks, InboxSession session, List<NewMessage> messages) {
+        if (hooks.isEmpty() || messages.isEmpty()) {
+            return;
+        }
+        try {
+            for (StoreHook hook : hooks) {
+                hook.storing(List.copyOf(messages), connection());
+            }
+            // A hook that swallows an SQL error may have lost the transaction, and the commit would not report that.
+            NewMessage first = messages.get(0);
+            if (session.inbox()
+                    .known(first.channel(), Set.of(first.messageId()))
+                    .isEmpty()) {
+                throw new IllegalStateException("The transaction was rolled back; a hook must throw instead");
+            }
+        } catch (Exception | Error e) {
+            throw failure("StoreHook", e);
+        }
+    }
+
+    /** Call with locked rows, before they are cleared or removed. Skips those that another node has cleared meanwhile. */
+    public static void archive(List<ArchiveHook> hooks, InboxSession session, List<Long> ids) {
+        AtomicBoolean returned = new AtomicBoolean();
+        List<FinishedMessage> messages = session.operators().uncleared(ids).stream()
+                .map(message -> FinishedMessages.of(message, () -> content(session, message, returned.get())))
+                .toList();
+        if (messages.isEmpty()) {
+            return;
+        }
+
+        try {
+            for (ArchiveHook hook : hooks) {
+                hook.archive(messages, connection());
+            }
+        } catch (Exception | Error e) {
+            throw failure("ArchiveHook", e);
+        } finally {
+            returned.set(true);
+        }
+    }
+
+    private static InboxContent content(InboxSession session, InboxMessage message, boolean hookHasReturned) {
+        if (hookHasReturned) {
+            throw new IllegalStateException("The transaction of " + message.describe()
+                    + " has ended; read its content before the archive hook returns");
+        }
+        return Objects.requireNonNull(session.operators().content(message.id()), "the row is locked");
+    }
+
+    private static Connection connection() {
+        return Context.getCommandContext()
+                .getSession(DbSqlSession.class)
+                .getSqlSession()
+                .getConnection();
+    }
+
+    private static HookFailedException failure(String hook, Throwable cause) {
+        if (cause instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+        }
+        return new HookFailedException(hook, cause);
+    }
+}

@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One transaction of {@link InboxTransactions} as an engine command. It records how far it got, which tells what a failure means. */
+final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
+
+    private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
+    private static final String ATTRIBUTE = InboxCommand.class.getName();
+
+    private final Function<DbSqlSession, T> work;
+    private final List<AfterCommit> callbacks = new ArrayList<>();
+    private @Nullable CommandContext context;
+    private @Nullable DbSqlSession session;
+    private @Nullable T result;
+    private boolean flushed;
+
+    InboxCommand(Function<DbSqlSession, T> work) {
+        this.work = work;
+    }
+
+    /** Remembers a callback for {@link #runSkippedCallbacks}, if the context belongs to an inbox transaction. */
+    static void track(@Nullable CommandContext context, AfterCommit callback) {
+        if (context != null && context.getAttribute(ATTRIBUTE) instanceof InboxCommand<?> command) {
+            command.callbacks.add(callback);
+        }
+    }
+
+    @Override
+    public T execute(CommandContext current) {
+        context = current;
+        current.addAttribute(ATTRIBUTE, this);
+        current.addCloseListener(this);
+        DbSqlSession opened = current.getSession(DbSqlSession.class);
+        session = opened;
+        T returned = work.apply(opened);
+        result = returned;
+        return returned;
+    }
+
+    /** Returns the work's result if the transaction reached its commit, which may have succeeded or failed; otherwise null. */
+    @Nullable
+    T resultAtCommit() {
+        return flushed ? result : null;
+    }
+
+    /** Returns the first exception of the command; null if it had none. */
+    @Nullable
+    Throwable failure() {
+        return context == null ? null : context.getException();
+    }
+
+    /** Runs our callbacks that Flowable or Spring skipped because an earlier one threw. */
+    void runSkippedCallbacks() {
+        callbacks.forEach(AfterCommit::runOnce);
+    }
+
+    /**
+     * Forces the rollback. MyBatis skips it unless it has written something itself, and closing the session would then commit what a step
+     * or hook wrote through JDBC. Under Spring the transaction manager rolls back, and this does nothing.
+     */
+    @Override
+    public void closeFailure(CommandContext failed) {
+
+        try {
+            if (session != null) {
+                session.getSqlSession().rollback(true);
+            }
+        } catch (RuntimeException e) {
+            log.debug("The rollback failed; Flowable's own listeners must still run", e);
+        }
+    }
+
+    @Override
+    public void closing(CommandContext closing) {}
+
+    @Override
+    public void afterSessionsFlush(CommandContext committing) {
+        flushed = true;
+    }
+
+    @Override
+    public void closed(CommandContext closed) {}
+
+    /** Goes before the listener that commits or rolls back, whose failure would skip this one. */
+    @Override
+    public Integer order() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public boolean multipleAllowed() {
+        return true;
+    }
+}

@@ -1,0 +1,246 @@
+package io.github.flowablepubsub.store;
+
+import com.google.common.base.Splitter;
+import io.github.flowablepubsub.Internal;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
+
+/**
+ * Creates, upgrades, checks and drops the inbox tables with the engine's own, under its {@code database-schema-update} rules, with
+ * two numbers of its own in {@code ACT_GE_PROPERTY}. The version names the oldest jar that can run on the tables. The revision
+ * counts additive changes, which older jars ignore. {@code docs/api.md} describes how to add one.
+ */
+@Internal
+public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {
+
+    /** Released jars refuse a higher version, so raising it rules out rolling deploys and rollbacks. */
+    static final int VERSION = 4;
+
+    /** The last additive change that this jar needs. */
+    static final int REVISION = 2;
+
+    private static final String COMPONENT = "pubsub";
+    private static final String UPGRADE = "upgrade";
+    private static final String VERSION_PROPERTY = "pubsub.schema.version";
+    private static final String REVISION_PROPERTY = "pubsub.schema.revision";
+    private static final String TABLE = "FLW_PUBSUB_INBOX";
+
+    /** MySQL has no "if exists" here: duplicate column, duplicate index, and nothing to drop. */
+    private static final Set<Integer> MYSQL_ALREADY_APPLIED = Set.of(1060, 1061, 1091);
+
+    private final AbstractEngineConfiguration engine;
+
+    /** For the engine that owns the schema: the root one. */
+    public InboxSchemaManager(AbstractEngineConfiguration engine) {
+        this.engine = engine;
+    }
+
+    @Override
+    public String getContext() {
+        return COMPONENT;
+    }
+
+    @Override
+    protected String getResourcesRootDirectory() {
+        return "io/github/flowablepubsub/db/";
+    }
+
+    /** With {@code database-schema-update=false}: names the script to run when the tables are missing or of another version. */
+    @Override
+    public void schemaCheckVersion() {
+        int found = version();
+        List<String> missing = missingScripts(found);
+        if (!missing.isEmpty()) {
+            throw new FlowableException("The Pub/Sub channel's tables (" + TABLE + ") "
+                    + (found == 0 ? "are missing" : "have schema version " + found) + ", this jar needs version "
+                    + VERSION + " with revision " + REVISION
+                    + ", and database-schema-update is false. Run " + String.join(", then ", missing)
+                    + " from the flowable-pubsub-channel jar, or set database-schema-update to true.");
+        }
+    }
+
+    /** The scripts that have yet to run, in order. Empty also if a newer jar has added revisions. */
+    private List<String> missingScripts(int version) {
+        if (version == 0) {
+            return List.of(script("create", "create"));
+        }
+        List<String> scripts = new ArrayList<>();
+        if (version == 2) {
+            scripts.add(script(UPGRADE, "indexes.2"));
+        }
+        for (int from = version; from < VERSION; from++) {
+            scripts.add(script(UPGRADE, "upgradestep." + from + ".to." + (from + 1)));
+        }
+        for (int revision = revision() + 1; revision <= REVISION; revision++) {
+            scripts.add(script(UPGRADE, "revision." + revision));
+        }
+        return scripts;
+    }
+
+    private int revision() {
+        String found = Objects.requireNonNullElse(getProperty(REVISION_PROPERTY), "0");
+        if (!found.matches("[0-9]{1,9}")) {
+            throw new FlowableException("Property " + REVISION_PROPERTY + " in ACT_GE_PROPERTY is " + found
+                    + " instead of a number. Set it to the number of the last revision script that ran.");
+        }
+        return Integer.parseInt(found);
+    }
+
+    /** Reads the version of the tables; 0 when there are none. Refuses one that this jar does not know. */
+    private int version() {
+        if (!isTablePresent(TABLE)) {
+            return 0;
+        }
+        String found = getProperty(VERSION_PROPERTY);
+        if (found == null && isOnlyInAnotherSchema()) {
+            return 0;
+        }
+        if (found == null || !found.matches("[1-9][0-9]{0,8}")) {
+            throw new FlowableException(
+                    "Table " + TABLE + " is there, but property " + VERSION_PROPERTY
+                            + " in ACT_GE_PROPERTY is " + found + " instead of a number up to " + VERSION
+                            + ". If the first start broke off while it created the tables, drop the tables FLW_PUBSUB_* in this"
+                            + " app's schema, and start again. Otherwise set it to the version of the script that created them.");
+        } else if (Integer.parseInt(found) > VERSION) {
+            throw new FlowableException("The Pub/Sub channel's tables have schema version " + found
+                    + " but this jar knows only version " + VERSION + ". Use a jar that is as new as the tables.");
+        }
+        return Integer.parseInt(found);
+    }
+
+    /** Unless it is given a schema, Flowable finds the tables of all schemas, and so another app's inbox. */
+    private boolean isOnlyInAnotherSchema() {
+        var database = getDatabaseConfiguration();
+        if (database.isTablePrefixIsSchema()) {
+            return false; // the connection's schema says nothing about where the tables belong
+        }
+        Connection connection = database.getConnection();
+        String table = prependDatabaseTablePrefix(TABLE);
+        String stored = database.getDatabaseType().equals("postgres") ? table.toLowerCase(Locale.ROOT) : table;
+        try (ResultSet own =
+                connection.getMetaData().getTables(connection.getCatalog(), connection.getSchema(), stored, null)) {
+            return !own.next();
+        } catch (SQLException e) {
+            throw new FlowableException("Can't look up the schema of " + table + ". Fix the cause and start again", e);
+        }
+    }
+
+    private String script(String directory, String step) {
+        return getResourceForDbOperation(
+                directory, step, COMPONENT, getDatabaseConfiguration().getDatabaseType());
+    }
+
+    @Override
+    public void schemaCreate() {
+        if (engine.isUseLockForDatabaseSchemaUpdate()) {
+            engine.getLockManager("pubsubDbSchemaLock").waitForLockRunAndRelease(engine.getSchemaLockWaitTime(), () -> {
+                createOrUpgrade();
+                return null;
+            });
+        } else {
+            createOrUpgrade();
+        }
+    }
+
+    private void createOrUpgrade() {
+        int found = version();
+        for (String script : missingScripts(found)) {
+            executeSchemaResource(found == 0 ? "create" : UPGRADE, COMPONENT, script, false);
+        }
+    }
+
+    @Override
+    public void schemaDrop() {
+        try {
+            if (isTablePresent(TABLE)) {
+                executeMandatorySchemaResource("drop", COMPONENT);
+            }
+        } catch (RuntimeException e) {
+            logger.info("Can't drop the Pub/Sub channel's tables: {}", e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String schemaUpdate() {
+        schemaCreate();
+        return "";
+    }
+
+    /** Adds the table prefix, which Flowable's own scripts leave to the user. */
+    @Override
+    protected void executeSchemaResource(String operation, String component, String resourceName, InputStream script) {
+        try {
+            String prefix = getDatabaseConfiguration().getDatabaseTablePrefix();
+            String sql = new String(script.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceAll(
+                            "(table|table if not exists|table if exists|on|into|from|update) (FLW_PUBSUB|ACT_GE|ACT_RU)_",
+                            "$1 " + prefix + "$2_");
+            if (prefix.endsWith(".")) { // an index is made in its table's schema, but dropped by its full name
+                sql = sql.replaceAll("drop index (if exists )?(FLW_PUBSUB_\\w+;)", "drop index $1" + prefix + "$2");
+            } else {
+                sql = sql.replaceAll("index (if (?:not )?exists )?FLW_PUBSUB_", "index $1" + prefix + "FLW_PUBSUB_");
+            }
+            if (operation.equals(UPGRADE)) {
+                upgrade(resourceName, sql);
+            } else {
+                InputStream prefixed = new ByteArrayInputStream(sql.getBytes(StandardCharsets.UTF_8));
+                super.executeSchemaResource(operation, component, resourceName, prefixed);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Can't read " + resourceName + " from the jar", e);
+        }
+    }
+
+    /** Stops at the first failure. Flowable would continue, and so record a step that is incomplete. */
+    private void upgrade(String resourceName, String script) {
+        logger.info("Upgrading the Pub/Sub channel's tables with {}", resourceName);
+        lockInbox();
+        for (String sql : Splitter.on(';').trimResults().omitEmptyStrings().split(script.replaceAll("(?m)^--.*", ""))) {
+            try (Statement statement =
+                    getDatabaseConfiguration().getConnection().createStatement()) {
+                statement.execute(sql);
+            } catch (SQLException e) {
+                boolean mysql = getDatabaseConfiguration().getDatabaseType().equals("mysql");
+                if (!mysql || !MYSQL_ALREADY_APPLIED.contains(e.getErrorCode())) {
+                    throw new FlowableException(
+                            "Can't upgrade the Pub/Sub channel's tables. Fix the cause and start again. This statement of "
+                                    + resourceName + " failed: " + sql,
+                            e);
+                }
+                logger.info("Already applied: {}", sql);
+            }
+        }
+    }
+
+    /**
+     * PostgreSQL runs all scripts in one transaction. Going from the share lock of a new index to the exclusive lock of a new column
+     * would deadlock with deliveries on other nodes, so the strongest lock comes first.
+     */
+    private void lockInbox() {
+        var database = getDatabaseConfiguration();
+        try {
+            if (database.getDatabaseType().equals("postgres")
+                    && !database.getConnection().getAutoCommit()) {
+                UpgradeLock.acquire(
+                        database.getConnection(), database.getDatabaseTablePrefix() + TABLE, UpgradeLock.TIMEOUTS);
+            }
+        } catch (SQLException e) {
+            throw new FlowableException("Can't lock " + TABLE + " for its upgrade. Fix the cause and start again", e);
+        }
+    }
+}

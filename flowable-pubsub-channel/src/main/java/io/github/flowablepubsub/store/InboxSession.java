@@ -1,0 +1,150 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
+import java.util.List;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.jspecify.annotations.Nullable;
+
+/** The statements on the inbox, within one running transaction. Must not leave it. */
+@Internal
+public final class InboxSession {
+
+    private final DbSqlSession session;
+    private final ParkedListener listener;
+
+    InboxSession(DbSqlSession session, ParkedListener listener) {
+        this.session = session;
+        this.listener = listener;
+    }
+
+    /** Of a command of the engine that is running already, such as one of a message's job; our work is a part of its transaction. */
+    public static InboxSession of(CommandContext command) {
+        return new InboxSession(command.getSession(DbSqlSession.class), (session, row, parked) -> {});
+    }
+
+    /** Hears of rows that are parked, and of rows that are so no longer, in the transaction that changes them. */
+    public interface ParkedListener {
+        void changed(InboxSession session, long row, boolean parked);
+    }
+
+    public InboxMapper inbox() {
+        return session.getCustomMapper(InboxMapper.class);
+    }
+
+    public OperatorMapper operators() {
+        return session.getCustomMapper(OperatorMapper.class);
+    }
+
+    public EngineMapper engine() {
+        return session.getCustomMapper(EngineMapper.class);
+    }
+
+    public ActionMapper actions() {
+        return session.getCustomMapper(ActionMapper.class);
+    }
+
+    public InstanceMapper instances() {
+        return session.getCustomMapper(InstanceMapper.class);
+    }
+
+    /**
+     * Locks a lane until the transaction ends.
+     *
+     * @return false when another transaction has the lock, or the lock row was missing. It is created then: commit before you try
+     *     again, as others can't store messages of this lane until then
+     */
+    public boolean lock(Lane lane) {
+        if (!inbox().lockLane(lane).isEmpty()) {
+            return true;
+        }
+        if (inbox().existingLanes(lane.channel(), List.of(lane.orderKey())).isEmpty()) {
+            inbox().createLanes(List.of(lane));
+        }
+        return false;
+    }
+
+    /**
+     * Writes what a look-up came to. Only under the lock of the row's lane.
+     *
+     * @return false when the row is not as it was read: roll back
+     */
+    public boolean change(InboxRow row, RowChange change) {
+        boolean failed = change.reason() != null && change.reason().isFailure();
+        int attempts = 1 + (failed ? row.failures() : row.attempts()); // the first failure starts the count again
+        return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
+    }
+
+    /**
+     * Writes what a person wants. A row that is opened is as if it were new. One that is open or waits is changed only under the
+     * lock of its lane.
+     *
+     * @param by who wants it, null when that is not known
+     * @return false when the row is not as it was read: nothing was changed
+     */
+    public boolean change(InboxMessage row, RowChange change, @Nullable String by) {
+        int attempts = change.state() == MessageState.OPEN ? 0 : row.attempts();
+        String holdsBack = row.heldBack() ? null : row.eventKey();
+        return change(row.seen(), row.lane(), holdsBack, true, attempts, change, by);
+    }
+
+    /**
+     * The one way to change a row. With the row go the keys by which a subscription finds it, the message that it held back, and its
+     * dead-letter job.
+     *
+     * @param holdsBack the event of the messages that it may hold back, null when it holds back none
+     */
+    private boolean change(
+            Seen seen,
+            Lane lane,
+            @Nullable String holdsBack,
+            boolean mayHaveWaited,
+            int attempts,
+            RowChange change,
+            @Nullable String by) {
+        requireTransition(seen.id(), seen.state(), change.state());
+        if (inbox().change(seen, attempts, change, by) != 1) {
+            return false;
+        }
+        if (mayHaveWaited) {
+            inbox().removeMatchKeys(List.of(seen.id()));
+        }
+        MatchKeys awaited = change.awaited();
+        if (awaited != null) {
+            inbox().addMatchKeys(seen.id(), Keys.column(awaited.key()), awaited.configurations());
+        }
+        boolean wasParked = seen.state() == MessageState.PARKED;
+        if (mayHaveWaited && !wasParked && change.state().isOutOfQueue() && holdsBack != null) {
+            openHeldBack(lane, holdsBack);
+        }
+        boolean parked = change.state() == MessageState.PARKED;
+        if (parked || wasParked) {
+            parked(seen.id(), parked);
+        }
+        return true;
+    }
+
+    /** Opens the oldest message of this event that is held back in the lane. The relay holds it back again if it must. */
+    void openHeldBack(Lane lane, String eventKey) {
+        Long next = inbox().oldestHeldBack(lane, eventKey);
+        if (next != null) {
+            inbox().open(next);
+        }
+    }
+
+    void parked(long row, boolean parked) {
+        listener.changed(this, row, parked);
+    }
+
+    static void requireTransition(long rowId, MessageState from, MessageState to) {
+        if (!from.successors().contains(to)) {
+            throw new IllegalStateException("Inbox row " + rowId + " can't change from " + from + " to " + to
+                    + "; allowed: " + from.successors() + ". This is a defect of the caller.");
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.github.flowablepubsub.store;
+
+import com.google.common.base.Throwables;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Causes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.apache.ibatis.builder.xml.XMLMapperBuilder;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.apache.ibatis.type.JdbcType;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.interceptor.CommandConfig;
+import org.flowable.common.engine.impl.interceptor.CommandExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs work in an engine command of its own: one transaction, with the engine's connection, so that inbox rows and
+ * process instances change together or not at all. Works alike with and without Spring.
+ */
+@Internal
+public final class InboxTransactions {
+
+    private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
+    private static final String DATABASES = "io/github/flowablepubsub/db/databases.xml";
+
+    private static final CommandConfig NEW_TRANSACTION = new CommandConfig().transactionRequiresNew();
+
+    private final CommandExecutor commandExecutor;
+    private final InboxSession.ParkedListener listener;
+    private final boolean readCommitted;
+
+    /**
+     * @param dataSource the engine's; asked once for the isolation that its connections have, which on PostgreSQL is a
+     *     statement
+     */
+    public InboxTransactions(
+            CommandExecutor commandExecutor, DataSource dataSource, InboxSession.ParkedListener listener) {
+        this.commandExecutor = commandExecutor;
+        this.listener = listener;
+        try (Connection connection = dataSource.getConnection()) {
+            // On H2 the first switch holds for the connection's life, and says nothing of the pool's other connections.
+            this.readCommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED
+                    && !connection.getMetaData().getDatabaseProductName().equals("H2");
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't ask the database for its transaction isolation", e);
+        }
+    }
+
+    /**
+     * Makes our statements known to the engine's MyBatis; may be called again. Refuses a database that they are not written for:
+     * better no start than statements that may lose messages.
+     */
+    public static void registerMappers(SqlSessionFactory sqlSessionFactory) {
+        Configuration configuration = sqlSessionFactory.getConfiguration();
+        new XMLMapperBuilder(
+                        InboxTransactions.class.getResourceAsStream("/" + DATABASES),
+                        configuration,
+                        DATABASES,
+                        configuration.getSqlFragments())
+                .parse();
+        String known = Objects.requireNonNull(configuration.getSqlFragments().get("pubsub.databases"))
+                .getStringBody();
+        if (!List.of(known.split(", ")).contains(configuration.getDatabaseId())) {
+            throw new FlowableException("The Pub/Sub channel does not know the database type "
+                    + configuration.getDatabaseId() + ", only " + known
+                    + ". Run the engine on one of these, or take flowable-pubsub-channel off the class path.");
+        }
+        for (JdbcType numeric : List.of(JdbcType.BIGINT, JdbcType.NUMERIC, JdbcType.DECIMAL)) {
+            configuration.getTypeHandlerRegistry().register(OffsetDateTime.class, numeric, new MicrosTypeHandler());
+        }
+        for (Class<?> mapper : List.of(
+                InboxMapper.class,
+                OperatorMapper.class,
+                EngineMapper.class,
+                ActionMapper.class,
+                InstanceMapper.class)) {
+            if (!configuration.hasMapper(mapper)) {
+                configuration.addMapper(mapper); // reads the XML file beside it
+            }
+        }
+    }
+
+    /**
+     * Runs the work in a new transaction and commits; an exception rolls back and comes out.
+     *
+     * <p>Never swallow an exception of the engine inside {@code work}: half of its effects would be committed.
+     */
+    public <T> T call(Function<InboxSession, T> work) {
+        return execute(new InboxCommand<>(session -> apply(work, session)));
+    }
+
+    /**
+     * Runs work that calls the application's code in a new transaction. Such code may register a callback that throws after the commit.
+     * That failure is logged, and the work's result is returned.
+     *
+     * @param isCommitted finds out in another transaction whether the work with this result was committed; asked only after a failure
+     *     during or after the commit
+     * @param subject describes the work for the log
+     */
+    public <T> T call(
+            Function<InboxSession, T> work, BiPredicate<InboxSession, T> isCommitted, Supplier<String> subject) {
+        InboxCommand<T> command = new InboxCommand<>(session -> apply(work, session));
+        try {
+            return execute(command);
+        } catch (RuntimeException | Error failure) {
+            T result = command.resultAtCommit();
+            if (result == null || !call(session -> isCommitted.test(session, result))) {
+                throw failure;
+            }
+            log.warn(
+                    "A failure occurred after the commit ({}): {}. The transaction stands, and its remaining callbacks were skipped."
+                            + " Check the afterCommit callbacks of the process steps; the exception is logged at DEBUG",
+                    subject.get(),
+                    Causes.names(failure));
+            log.debug("Failure after the commit", failure);
+            command.runSkippedCallbacks();
+            return result;
+        }
+    }
+
+    private <T> T execute(InboxCommand<T> command) {
+        try {
+            return commandExecutor.execute(NEW_TRANSACTION, command);
+        } catch (RuntimeException thrown) {
+            // When the rollback fails too, as on a broken connection, Spring throws that in place of the cause.
+            Throwable cause = command.failure();
+            if (cause != null && !Causes.chain(thrown).contains(cause)) {
+                cause.addSuppressed(thrown);
+                Throwables.throwIfUnchecked(cause);
+            }
+            throw thrown;
+        }
+    }
+
+    private <T> T apply(Function<InboxSession, T> work, DbSqlSession session) {
+        readCommitted(session);
+        try {
+            return work.apply(new InboxSession(session, listener));
+        } catch (FlowableException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            // The engine would log it as an error with its stack; our callers judge and log it.
+            FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
+            quiet.setLogged(false);
+            throw quiet;
+        }
+    }
+
+    /** Under REPEATABLE READ a look after the lane's lock would see the rows as they were before it. */
+    private void readCommitted(DbSqlSession session) {
+        if (readCommitted) {
+            return;
+        }
+        Connection connection = session.getSqlSession().getConnection();
+        try (Statement statement = connection.createStatement()) {
+            if (!connection.getAutoCommit()) {
+                connection.commit(); // with a schema of its own the engine has begun one, to name it
+            }
+            // For this transaction only: not every pool resets a connection that an app shares with us.
+            statement.execute("set transaction isolation level read committed");
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't switch the connection to READ COMMITTED", e);
+        }
+    }
+}

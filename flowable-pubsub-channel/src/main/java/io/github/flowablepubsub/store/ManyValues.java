@@ -1,0 +1,83 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.NewMessage;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.ibatis.executor.parameter.ParameterHandler;
+import org.apache.ibatis.mapping.BoundSql;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.mapping.ParameterMapping;
+import org.apache.ibatis.mapping.SqlCommandType;
+import org.apache.ibatis.mapping.SqlSource;
+import org.apache.ibatis.parsing.XNode;
+import org.apache.ibatis.reflection.MetaObject;
+import org.apache.ibatis.scripting.xmltags.XMLLanguageDriver;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.type.TypeHandler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * MyBatis language driver for statements with a collection parameter {@code many}. An insert repeats what follows {@code values} for each
+ * element, whose properties are of the types that a {@link NewMessage} has. A query repeats its last placeholder. MyBatis' own
+ * {@code foreach} parses all placeholders at each call, which was half of the time that storing took.
+ */
+@Internal
+public final class ManyValues extends XMLLanguageDriver {
+
+    @Override
+    public SqlSource createSqlSource(Configuration configuration, XNode script, @Nullable Class<?> parameterType) {
+        BoundSql one =
+                super.createSqlSource(configuration, script, NewMessage.class).getBoundSql(null);
+        boolean insert = script.getName().equals("insert");
+        String sql = one.getSql();
+        int start = insert ? sql.indexOf("(", sql.indexOf("values")) : sql.lastIndexOf('?');
+        int end = insert ? sql.length() : start + 1;
+        return parameter -> new BoundSql(
+                configuration,
+                sql.substring(0, start)
+                        + String.join(",", Collections.nCopies(many(parameter).size(), sql.substring(start, end)))
+                        + sql.substring(end),
+                one.getParameterMappings(),
+                parameter);
+    }
+
+    @Override
+    public ParameterHandler createParameterHandler(MappedStatement statement, Object parameter, BoundSql sql) {
+        boolean insert = statement.getSqlCommandType() == SqlCommandType.INSERT;
+        return new ParameterHandler() {
+            @Override
+            public Object getParameterObject() {
+                return parameter;
+            }
+
+            @Override
+            public void setParameters(PreparedStatement prepared) throws SQLException {
+                int index = 1;
+                for (Object row : insert ? many(parameter) : List.of(parameter)) {
+                    MetaObject values = statement.getConfiguration().newMetaObject(row);
+                    for (ParameterMapping mapping : sql.getParameterMappings()) {
+                        Object value = values.getValue(mapping.getProperty());
+                        for (Object each : value instanceof Collection<?> list ? list : Collections.singleton(value)) {
+                            set(prepared, index++, mapping, each);
+                        }
+                    }
+                }
+            }
+        };
+    }
+
+    @SuppressWarnings("unchecked") // the mapping has the handler of its property's type
+    private static void set(PreparedStatement prepared, int index, ParameterMapping mapping, @Nullable Object value)
+            throws SQLException {
+        ((TypeHandler<Object>) mapping.getTypeHandler()).setParameter(prepared, index, value, mapping.getJdbcType());
+    }
+
+    private static Collection<?> many(Object parameter) {
+        return ((Map<?, ?>) parameter).get("many") instanceof Collection<?> many ? many : List.of();
+    }
+}

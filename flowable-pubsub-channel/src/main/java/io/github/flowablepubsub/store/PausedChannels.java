@@ -1,0 +1,44 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import java.util.List;
+import java.util.Optional;
+
+/** This node's copy of the channel pauses. One statement refreshes it, however many channels there are. Thread safe. */
+@Internal
+public final class PausedChannels {
+    private final InboxTransactions transactions;
+    private volatile List<ChannelPause> pauses = List.of();
+    private volatile boolean loaded;
+
+    public PausedChannels(InboxTransactions transactions) {
+        this.transactions = transactions;
+    }
+
+    public synchronized List<ChannelPause> refresh() {
+        pauses = List.copyOf(transactions.call(session -> session.actions().pauses()));
+        loaded = true;
+        return pauses;
+    }
+
+    /** A node that starts must not consume before it knows the pauses. */
+    public void ensureLoaded() {
+        if (!loaded) {
+            refresh();
+        }
+    }
+
+    /** Never blocks. */
+    public List<ChannelPause> all() {
+        return pauses;
+    }
+
+    /** Never blocks. */
+    public Optional<ChannelPause> find(ChannelId channel) {
+        return pauses.stream()
+                .filter(pause -> pause.channelId().equals(channel))
+                .findFirst();
+    }
+}

@@ -1,0 +1,118 @@
+package io.github.flowablepubsub.store;
+
+import com.google.common.collect.Maps;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.support.Micros;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recognises messages by their Pub/Sub id, for one batch within one transaction.
+ *
+ * <p>An id is unique only within a topic, and an emulator counts anew after a restart. So the publish time must match too, or be
+ * near with the same content: Pub/Sub's own publish retries share the id but not the time. A different message with a known id is
+ * stored as {@code ID#MICROS}.
+ */
+final class Redeliveries {
+    private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
+
+    private final InboxMapper inbox;
+    private final List<ChannelId> channels;
+    private final Duration tolerance;
+
+    /** Publish times of the ids that are taken, by rows or by this batch. */
+    private final Map<String, OffsetDateTime> taken = new HashMap<>();
+
+    private final List<NewMessage> fresh = new ArrayList<>();
+    private final List<String> duplicateIds = new ArrayList<>();
+
+    /** @param channels whose rows count, the storing channel last */
+    Redeliveries(InboxMapper inbox, List<ChannelId> channels, Duration tolerance) {
+        this.inbox = inbox;
+        this.channels = channels;
+        this.tolerance = tolerance;
+    }
+
+    MessageStore.Deduplicated separate(List<NewMessage> messages) {
+        Set<String> ids = messages.stream().map(NewMessage::messageId).collect(Collectors.toSet());
+        for (ChannelId channel : channels) {
+            inbox.known(channel, ids).forEach(row -> taken.put(row.messageId(), row.publishedAt()));
+        }
+        for (NewMessage message : messages) {
+            OffsetDateTime published = taken.putIfAbsent(message.messageId(), message.publishedAt());
+            if (published == null) {
+                fresh.add(message);
+            } else if (published.isEqual(message.publishedAt())) {
+                duplicateIds.add(message.messageId());
+            } else {
+                original(message).ifPresentOrElse(duplicateIds::add, () -> fresh.add(withOwnId(message)));
+            }
+        }
+        return new MessageStore.Deduplicated(fresh, duplicateIds, new ArrayList<>());
+    }
+
+    /** The id under which this message is stored already. */
+    private Optional<String> original(NewMessage message) {
+        String id = message.messageId();
+        String first = ownId(id, message.publishedAt().minus(tolerance));
+        String last = ownId(id, message.publishedAt().plus(tolerance));
+        Stream<InboxMapper.Publication> stored =
+                channels.stream().flatMap(channel -> inbox.publications(channel, id, first, last).stream());
+        Stream<InboxMapper.Publication> inBatch = fresh.stream()
+                .map(other -> new InboxMapper.Publication(
+                        other.messageId(),
+                        other.publishedAt(),
+                        other.bodyHash(),
+                        other.content().attributes(),
+                        false));
+        return Stream.concat(inBatch, stored)
+                .filter(other ->
+                        other.messageId().equals(id) || other.messageId().startsWith(id + "#"))
+                .filter(other -> repeats(message, other))
+                .map(InboxMapper.Publication::messageId)
+                .findFirst();
+    }
+
+    private boolean repeats(NewMessage message, InboxMapper.Publication other) {
+        Duration apart =
+                Duration.between(message.publishedAt(), other.publishedAt()).abs();
+        if (apart.isZero()) {
+            return true;
+        }
+        return apart.compareTo(tolerance) <= 0
+                && NewMessages.hasBodyOf(message, other.bodyHash())
+                && (other.cleared() || published(message.content().attributes()).equals(published(other.attributes())));
+    }
+
+    /** Without those that Google's client adds, such as the delivery attempt. */
+    private static Map<String, String> published(String attributes) {
+        return Maps.filterKeys(
+                new InboxContent(null, null, attributes).attributeMap(), name -> !name.startsWith("googclient_"));
+    }
+
+    private static NewMessage withOwnId(NewMessage message) {
+        String own = ownId(message.messageId(), message.publishedAt());
+        log.warn(
+                "Channel {} has stored another message with id {}; this one is stored as {}",
+                message.channel(),
+                message.messageId(),
+                own);
+        return NewMessages.with(message, own, message.dedupKey(), message.reason(), message.error());
+    }
+
+    private static String ownId(String id, OffsetDateTime published) {
+        return id + "#" + Micros.of(published);
+    }
+}

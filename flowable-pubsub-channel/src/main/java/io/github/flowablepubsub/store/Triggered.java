@@ -1,0 +1,50 @@
+package io.github.flowablepubsub.store;
+
+import com.google.gson.Gson;
+import io.github.flowablepubsub.Internal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The receivers that a message triggered or started. The update that finishes its row stores them. */
+@Internal
+public record Triggered(List<Receiver> receivers) {
+
+    public static final Triggered NONE = new Triggered(List.of());
+
+    /** A broadcast can have any number of receivers. */
+    private static final int MAX_RECEIVERS = 20;
+
+    private static final Gson GSON = new Gson();
+
+    public record Receiver(String instance, @Nullable String activity) {}
+
+    public Triggered {
+        receivers = receivers.stream().limit(MAX_RECEIVERS).toList();
+    }
+
+    public static Triggered parse(@Nullable String json) {
+        if (json == null) {
+            return NONE;
+        }
+        return new Triggered(Stream.of(GSON.fromJson(json, String[][].class))
+                .map(pair -> new Receiver(pair[0], pair[1]))
+                .toList());
+    }
+
+    /** The value of {@code TRIGGERED_}: pairs of instance and activity. */
+    public @Nullable String json() {
+        if (receivers.isEmpty()) {
+            return null;
+        }
+        return GSON.toJson(receivers.stream()
+                .map(each -> Arrays.asList(each.instance(), each.activity()))
+                .toList());
+    }
+
+    /** The value of the indexed column {@code INSTANCE_ID_}. */
+    public @Nullable String firstInstance() {
+        return receivers.isEmpty() ? null : receivers.get(0).instance();
+    }
+}

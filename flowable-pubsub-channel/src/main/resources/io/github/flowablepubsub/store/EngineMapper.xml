@@ -1,0 +1,159 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
+<mapper namespace="io.github.flowablepubsub.store.EngineMapper">
+
+    <!-- Run by Receivers, so that the engine keeps what it reads. -->
+    <select id="waiting" resultMap="org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl.executionResultMap"
+            flushCache="true">
+        select * from ${prefix}ACT_RU_EXECUTION
+        where ID_ in (#{parameter.executionId,javaType=string}, #{parameter.processInstanceId,javaType=string})
+    </select>
+
+    <select id="stillThere" resultType="int" flushCache="true">
+        select count(*) from ${prefix}ACT_RU_EVENT_SUBSCR
+        where ID_ = #{subscriptionId}
+    </select>
+
+    <!-- By the engine's index of configurations. The order is no order at all, and costs nothing. -->
+    <select id="shared" resultType="string" flushCache="true">
+        select CONFIGURATION_ from ${prefix}ACT_RU_EVENT_SUBSCR
+        where EVENT_TYPE_ = #{eventKey} and CONFIGURATION_ in
+        <foreach collection="configurations" item="c" open="(" separator="," close=")">#{c}</foreach>
+        group by CONFIGURATION_ having count(*) > 1
+    </select>
+
+    <select id="twins" resultType="io.github.flowablepubsub.inbox.Subscription" flushCache="true">
+        select s.ID_, s.EVENT_TYPE_, s.CONFIGURATION_,
+            coalesce(d.KEY_, s.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_, s.TENANT_ID_,
+            coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_,
+            coalesce(s.EXECUTION_ID_, s.SUB_SCOPE_ID_) EXECUTION_, s.ACTIVITY_ID_, e.BUSINESS_KEY_, s.CREATED_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s
+        left join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
+        where s.CONFIGURATION_ = #{configuration} and s.EVENT_TYPE_ = #{eventKey}
+        order by s.CONFIGURATION_ limit #{limit}
+    </select>
+
+    <select id="startedBy" resultType="string" flushCache="true">
+        select coalesce(PROC_DEF_ID_, SCOPE_DEFINITION_ID_) from ${prefix}ACT_RU_EVENT_SUBSCR
+        where EVENT_TYPE_ = #{eventKey,jdbcType=VARCHAR} and PROC_INST_ID_ is null and SCOPE_ID_ is null
+            <if test="tenantId != ''">and TENANT_ID_ = #{tenantId}</if>
+        order by ID_ limit 5
+    </select>
+
+    <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$MatchKey" flushCache="true">
+        select distinct EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_
+        from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ is not null and EXECUTION_ID_ in
+        <foreach collection="executionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </select>
+
+    <select id="subscribedStarts" resultType="io.github.flowablepubsub.store.EngineMapper$MatchKey" flushCache="true">
+        select distinct EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_
+        from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ is not null and EXECUTION_ID_ is null
+            and PROC_DEF_ID_ in
+        <foreach collection="definitionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </select>
+
+    <!-- The engine has no index on the name of a message, nor on the name or value of a variable. The way from a value to a receiver
+         reads all subscriptions, and of those with the message's name one variable each, or all variables, whichever the database
+         takes for less; the way from an instance to its values goes by indexes alone. -->
+    <select id="receivers" resultType="io.github.flowablepubsub.store.EngineMapper$Receiver" flushCache="true">
+        select s.ID_, v.TEXT_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s
+        join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
+        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        where s.EVENT_TYPE_ = 'message' and s.EVENT_NAME_ = #{messageName} and d.KEY_ = #{processDefinitionKey}
+            and s.EXECUTION_ID_ is not null
+            and v.TASK_ID_ is null and v.NAME_ = #{variable} and v.TYPE_ = #{value.type} and
+            <choose><when test="value.text != null">v.TEXT_ = #{value.text}</when>
+            <when test="value.number != null">v.LONG_ = #{value.number}</when>
+            <otherwise>v.DOUBLE_ = #{value.decimal}</otherwise></choose>
+            <if test="tenantId != null and tenantId != ''">and s.TENANT_ID_ = #{tenantId}</if>
+    </select>
+
+    <select id="starts" resultType="string" flushCache="true">
+        select s.ID_ from ${prefix}ACT_RU_EVENT_SUBSCR s join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        where s.EXECUTION_ID_ is null and s.PROC_INST_ID_ is null
+            and s.EVENT_TYPE_ = 'message' and s.EVENT_NAME_ = #{messageName} and d.KEY_ = #{processDefinitionKey}
+            <if test="tenantId != null and tenantId != ''">and s.TENANT_ID_ = #{tenantId}</if>
+    </select>
+
+    <select id="variables" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
+        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s
+        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
+        where s.PROC_INST_ID_ in
+            <foreach collection="instances" item="id" open="(" separator="," close=")">#{id}</foreach>
+            and s.EVENT_TYPE_ = 'message'
+            and exists (select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = s.EVENT_NAME_)
+            and v.TASK_ID_ is null and v.TYPE_ in ('string', 'integer', 'long', 'boolean', 'double')
+    </select>
+
+    <select id="startsOf" resultType="io.github.flowablepubsub.store.EngineMapper$Start" flushCache="true">
+        select s.EVENT_NAME_, d.KEY_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        where s.EXECUTION_ID_ is null and s.EVENT_TYPE_ = 'message' and s.PROC_DEF_ID_ in
+        <foreach collection="definitionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </select>
+
+    <select id="awaited" resultType="string" flushCache="true">
+        select distinct CONFIGURATION_ from ${prefix}FLW_PUBSUB_MATCH_KEY
+        where EVENT_KEY_ = #{messageName} and CONFIGURATION_ in
+        <foreach collection="configurations" item="c" open="(" separator="," close=")">#{c}</foreach>
+    </select>
+
+    <select id="messagePageEnd" resultType="string" flushCache="true">
+        select max(ID_) from (
+            select ID_ from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ = 'message' and ID_ > #{after}
+            order by ID_ limit #{limit}) p
+    </select>
+
+    <select id="variablesWithin" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
+        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s
+        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
+        join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
+        where s.ID_ > #{after} and s.ID_ &lt;= #{end} and s.EVENT_TYPE_ = 'message' and e.SUSPENSION_STATE_ = 1
+            and exists (select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = s.EVENT_NAME_)
+            and v.TASK_ID_ is null and v.TYPE_ in ('string', 'integer', 'long', 'boolean', 'double') and v.NAME_ in
+            <foreach collection="names" item="name" open="(" separator="," close=")">#{name}</foreach>
+    </select>
+
+    <select id="startsWithin" resultType="io.github.flowablepubsub.store.EngineMapper$Start" flushCache="true">
+        select s.EVENT_NAME_, d.KEY_
+        from ${prefix}ACT_RU_EVENT_SUBSCR s join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        where s.ID_ > #{after} and s.ID_ &lt;= #{end} and s.EVENT_TYPE_ = 'message' and s.EXECUTION_ID_ is null
+            and d.SUSPENSION_STATE_ = 1
+    </select>
+
+    <select id="deadLetterJobs" resultType="string" flushCache="true">
+        select CORRELATION_ID_ from ${prefix}ACT_RU_DEADLETTER_JOB
+        where CORRELATION_ID_ > #{after} and CORRELATION_ID_ &lt;= #{last}
+        order by CORRELATION_ID_ limit #{limit}
+    </select>
+
+    <select id="lockDeadLetterJob" resultType="string" flushCache="true">
+        select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where CORRELATION_ID_ = #{correlationId} for update skip locked
+    </select>
+
+    <select id="sendJobs" resultType="string" flushCache="true">
+        select ID_ from ${prefix}ACT_RU_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_TIMER_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_SUSPENDED_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event' union all
+        select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where EXECUTION_ID_ = #{executionId} and HANDLER_TYPE_ = 'async-send-event'
+    </select>
+
+    <select id="jobsOf" resultType="string" flushCache="true">
+        select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where CORRELATION_ID_ = #{correlationId} union all
+        select ID_ from ${prefix}ACT_RU_JOB where CORRELATION_ID_ = #{correlationId} union all
+        select ID_ from ${prefix}ACT_RU_TIMER_JOB where CORRELATION_ID_ = #{correlationId} union all
+        select ID_ from ${prefix}ACT_RU_SUSPENDED_JOB where CORRELATION_ID_ = #{correlationId}
+    </select>
+
+    <select id="lastEventDeployment" resultType="java.time.Instant" flushCache="true">
+        select max(DEPLOY_TIME_) from ${prefix}FLW_EVENT_DEPLOYMENT
+    </select>
+
+</mapper>

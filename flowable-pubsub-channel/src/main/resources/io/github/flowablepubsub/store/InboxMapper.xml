@@ -1,0 +1,414 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
+<mapper namespace="io.github.flowablepubsub.store.InboxMapper">
+
+    <select id="known" resultType="io.github.flowablepubsub.store.InboxMapper$Known" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        <include refid="pubsub.select"/> MESSAGE_ID_,
+            <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_
+        from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and MESSAGE_ID_ in (#{many})
+    </select>
+
+    <insert id="insert" lang="io.github.flowablepubsub.store.ManyValues">
+        <include refid="pubsub.insert"/> into ${prefix}FLW_PUBSUB_INBOX (
+            CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
+            ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_, ORDERING_KEY_, PUBLISHED_AT_, RECEIVED_AT_,
+            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_)
+        values (#{channel.key}, #{channel.tenantId}, #{tenantId}, #{messageId}, #{bodyHash}, #{eventKey,jdbcType=VARCHAR},
+            #{correlationKey,jdbcType=VARCHAR}, #{orderKey},
+            case when #{state} = 'DISCARDED' then 1 else 0 end,
+            current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
+            #{content.attributes}, #{orderingKey,jdbcType=VARCHAR},
+            <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
+            0, #{state}, #{reason,jdbcType=VARCHAR}, #{error,jdbcType=VARCHAR}, #{dedupKey,jdbcType=VARCHAR},
+            case when #{state} = 'DISCARDED' then current_timestamp(6) end)
+    </insert>
+
+    <sql id="publication">
+        MESSAGE_ID_, <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_,
+            coalesce(ORIGINAL_HASH_, BODY_HASH_) BODY_HASH_, coalesce(ORIGINAL_ATTRIBUTES_, ATTRIBUTES_) ATTRIBUTES_, CLEARED_
+        from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+    </sql>
+
+    <select id="publications" resultType="io.github.flowablepubsub.store.InboxMapper$Publication" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="publication"/> and MESSAGE_ID_ = #{id}
+        union all
+        select <include refid="publication"/> and MESSAGE_ID_ between #{first} and #{last}
+    </select>
+
+    <update id="rekey">
+        update ${prefix}FLW_PUBSUB_INBOX
+        set TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
+            CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey}
+            <if test="message.dedupKey() != null">, DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}</if>
+        where ID_ = #{id}
+    </update>
+
+    <select id="lockMessages" resultType="io.github.flowablepubsub.store.InboxMapper$Locked" flushCache="true">
+        select ID_, MESSAGE_ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and MESSAGE_ID_ in
+        <foreach collection="messageIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+        order by ID_ for update skip locked
+    </select>
+
+    <update id="countDuplicates">
+        update ${prefix}FLW_PUBSUB_INBOX set DUPLICATES_ = DUPLICATES_ + #{copies} where ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <select id="keyHolders" resultType="io.github.flowablepubsub.store.InboxMapper$Holder" flushCache="true">
+        <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then i.ORIGINAL_HASH_ else i.BODY_HASH_ end BODY_HASH_,
+            case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then null else i.EVENT_KEY_ end EVENT_KEY_,
+            case when i.ID_ is null or (i.STATE_ in ('DONE', 'DISCARDED')
+                    and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
+                or (i.STATE_ = 'DISCARDED' and i.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION')
+                    and i.FINISHED_BY_ is null)
+                then 1 else 0 end FREE_
+        from ${prefix}FLW_PUBSUB_DEDUP d left join ${prefix}FLW_PUBSUB_INBOX i
+            on i.CHANNEL_KEY_ = d.CHANNEL_KEY_ and i.CHANNEL_TENANT_ID_ = d.CHANNEL_TENANT_ID_
+            and i.MESSAGE_ID_ = d.MESSAGE_ID_
+        where d.CHANNEL_KEY_ = #{channel.key} and d.CHANNEL_TENANT_ID_ = #{channel.tenantId} and d.DEDUP_KEY_ in
+        <foreach collection="keys" item="key" open="(" separator="," close=")">#{key}</foreach>
+    </select>
+
+    <insert id="takeKeys">
+        insert into ${prefix}FLW_PUBSUB_DEDUP (CHANNEL_KEY_, CHANNEL_TENANT_ID_, DEDUP_KEY_, MESSAGE_ID_) values
+        <foreach collection="messages" item="m" separator=",">
+            (#{m.channel.key}, #{m.channel.tenantId}, #{m.dedupKey}, #{m.messageId})
+        </foreach>
+    </insert>
+
+    <delete id="releaseKeys">
+        delete from ${prefix}FLW_PUBSUB_DEDUP
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and DEDUP_KEY_ in
+        <foreach collection="holders" item="m" open="(" separator="," close=")">#{m.dedupKey,jdbcType=VARCHAR}</foreach>
+        and MESSAGE_ID_ in
+        <foreach collection="holders" item="m" open="(" separator="," close=")">#{m.messageId}</foreach>
+    </delete>
+
+    <!-- One statement, for it is what an idle node does. The lower bound of the waiting rows keeps H2 from reading all that have no
+         next attempt. -->
+    <select id="due" resultType="io.github.flowablepubsub.store.InboxMapper$DueRow" flushCache="true">
+        <include refid="pubsub.inUtc"/>
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+        select <include refid="pubsub.utcHint"/> * from (
+            select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, STATE_,
+                <include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include> DUE_AT_
+            from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId}
+                and STATE_ = 'OPEN'
+                and NEXT_ATTEMPT_ >= <include refid="pubsub.instant"><property name="parameter" value="c.from"/></include>
+                and NEXT_ATTEMPT_ &lt;= current_timestamp(6)
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit #{limit}) o_${i}
+        union all
+        select * from (
+            select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, STATE_,
+                <include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include> DUE_AT_
+            from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId}
+                and STATE_ = 'WAITING'
+                and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
+                and NEXT_ATTEMPT_ &lt;= current_timestamp(6)
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit #{limit}) w_${i}
+        </foreach>
+    </select>
+
+    <select id="now" resultType="java.time.OffsetDateTime" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="pubsub.clock"/> NOW_
+        from ${prefix}ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.version'
+    </select>
+
+    <select id="nextOrderKey" resultType="string" flushCache="true">
+        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
+            and ORDER_KEY_ > #{after}
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit 1
+    </select>
+
+    <select id="existingLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in (#{many})
+    </select>
+
+    <insert id="createLanes" lang="io.github.flowablepubsub.store.ManyValues">
+        insert into ${prefix}FLW_PUBSUB_LANE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_)
+        values (#{channel.key}, #{channel.tenantId}, #{orderKey})
+    </insert>
+
+    <select id="lockLane" resultType="string" flushCache="true">
+        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ = #{orderKey}
+        for update skip locked
+    </select>
+
+    <!-- A statement of its own after the lock: it must see what the last holder did. Its questions are ordered reads of the first
+         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY. A paused channel has no open message, so a pause
+    applies to every node from its commit. -->
+    <sql id="rowOfLane">
+        <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
+            r.CORRELATION_KEY_,
+            case when r.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION', 'SUSPENDED', 'HELD_BACK',
+                    'PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK')
+                then r.REASON_ end REASON_,
+            r.ATTEMPTS_,
+            <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
+            <include refid="pubsub.micros"><property name="column" value="r.RECEIVED_AT_"/></include> RECEIVED_AT_,
+            <include refid="pubsub.micros"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+            <include refid="pubsub.micros"><property name="column" value="r.EXPIRES_AT_"/></include> EXPIRES_AT_,
+            <include refid="pubsub.micros"><property name="column" value="r.FAILED_SINCE_"/></include> FAILED_SINCE_,
+            case when octet_length(r.PAYLOAD_) &lt;= 262144 then r.PAYLOAD_ end PAYLOAD_,
+            case when octet_length(r.PAYLOAD_BYTES_) &lt;= 262144 then r.PAYLOAD_BYTES_ end PAYLOAD_BYTES_,
+            r.ATTRIBUTES_, r.ORDERING_KEY_, r.CLEARED_,
+            <include refid="pubsub.micros"><property name="column" value="r.WAITING_SINCE_"/></include> WAITING_SINCE_,
+            <include refid="pubsub.micros"><property name="column" value="r.ALARMED_AT_"/></include> ALARMED_AT_,
+            case when (select a.ID_ from ${prefix}FLW_PUBSUB_INBOX a
+                where a.CHANNEL_KEY_ = #{channel.key} and a.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+                    and a.STATE_ = 'WAITING' and a.ORDER_KEY_ = #{orderKey}
+                order by a.CHANNEL_KEY_, a.CHANNEL_TENANT_ID_, a.STATE_, a.ORDER_KEY_, a.EVENT_KEY_,
+                    a.PUBLISHED_AT_, a.ID_ limit 1) is null then 'NONE'
+            when (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
+                where w.CHANNEL_KEY_ = #{channel.key} and w.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+                and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = #{orderKey} and w.EVENT_KEY_ = r.EVENT_KEY_
+                and w.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_
+                and (w.PUBLISHED_AT_ &lt; r.PUBLISHED_AT_ or w.ID_ &lt; r.ID_)
+                order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
+                    w.PUBLISHED_AT_, w.ID_ limit 1) is null then 'SOME' else 'OLDER_OF_SAME_EVENT' end OTHERS_WAITING_,
+            case when (select m.ID_ from ${prefix}FLW_PUBSUB_INBOX m
+                where m.CHANNEL_KEY_ = #{channel.key} and m.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+                and m.STATE_ = 'OPEN' and m.ORDER_KEY_ = #{orderKey}
+                and m.PUBLISHED_AT_ >= r.PUBLISHED_AT_ and m.ID_ &lt;&gt; r.ID_
+                order by m.CHANNEL_KEY_, m.CHANNEL_TENANT_ID_, m.STATE_, m.ORDER_KEY_, m.PUBLISHED_AT_, m.ID_
+                limit 1) is null then 0 else 1 end MORE_,
+            <include refid="pubsub.clock"/> NOW_,
+            <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
+        from ${prefix}FLW_PUBSUB_INBOX r
+        where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and r.ORDER_KEY_ = #{orderKey}
+  </sql>
+
+  <!-- A paused channel has no open message, so a pause applies to every node from its commit. -->
+  <select id="oldestOpen" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+    <include refid="rowOfLane"/>
+      and r.STATE_ = 'OPEN'
+            and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
+                where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
+        limit 1
+    </select>
+
+  <select id="openRow" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+    <include refid="rowOfLane"/>
+      and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
+  </select>
+
+    <sql id="bodyBytes">coalesce(octet_length(r.PAYLOAD_), octet_length(r.PAYLOAD_BYTES_), 0) BODY_BYTES_</sql>
+
+    <sql id="position">
+        <include refid="pubsub.select"/> r.ID_,
+            <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_MICROS_,
+            r.EVENT_KEY_, case when r.REASON_ = 'HELD_BACK' then 1 else 0 end HELD_BACK_, <include refid="bodyBytes"/>
+        from ${prefix}FLW_PUBSUB_INBOX r
+        where r.CHANNEL_KEY_ = #{lane.channel.key} and r.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
+            and r.ORDER_KEY_ = #{lane.orderKey}
+    </sql>
+
+    <select id="nextWaiting" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
+        <include refid="position"/> and r.STATE_ = 'WAITING' and r.EVENT_KEY_ > #{afterEventKey}
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
+    </select>
+
+    <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. -->
+    <select id="oldest" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
+        <include refid="position"/> and r.STATE_ =
+        <choose><when test="state.name() == 'PARKED'">'PARKED'</when><otherwise>'OPEN'</otherwise></choose>
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
+    </select>
+
+    <!-- Not guarded by the reason: the statement must wait for a mark that is being committed. -->
+  <update id="unmark">
+    <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+    set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
+    where <include refid="asSeen"/>
+  </update>
+
+  <sql id="asSeen">
+    ID_ = #{seen.id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{seen.state}
+      and ATTEMPTS_ = #{seen.attempts}
+      and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
+  </sql>
+
+  <update id="change">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+        set STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
+            REASON_ = #{change.reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR},
+            NEXT_ATTEMPT_ = coalesce(
+                <include refid="pubsub.instant"><property name="parameter" value="change.nextAttempt"/></include>,
+                NEXT_ATTEMPT_),
+            EXPIRES_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.expiresAt"/></include>,
+            FAILED_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.failedSince"/></include>,
+            LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR}, LAST_ERROR_),
+            INSTANCE_ID_ = #{change.triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
+            TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
+            WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
+            ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
+            FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
+            FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR}
+                else coalesce(#{by,jdbcType=VARCHAR}, FINISHED_BY_) end
+        where <include refid="asSeen"/>
+  </update>
+
+    <!-- Of a busy key no more are looked at: it must not make parking dear. -->
+    <sql id="predecessors">
+    <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
+            select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
+             <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
+            from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
+            order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
+        where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}
+            and n.TENANT_ID_ = (select TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
+            and n.EVENT_KEY_ = #{eventKey}
+  </sql>
+
+  <select id="delivered" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
+    <include refid="predecessors"/> and n.STATE_ = 'DONE'
+    order by n.ID_ desc
+  </select>
+
+  <select id="expired" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
+    <include refid="predecessors"/>
+      and n.STATE_ = 'DISCARDED' and n.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and n.FINISHED_BY_ is null
+    order by n.ID_ desc
+  </select>
+
+    <insert id="addMatchKeys">
+        insert into ${prefix}FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_) values
+        <foreach collection="configurations" item="c" separator=",">(#{id}, #{eventKey}, #{c})</foreach>
+    </insert>
+
+    <delete id="removeMatchKeys">
+        delete from ${prefix}FLW_PUBSUB_MATCH_KEY where INBOX_ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </delete>
+
+    <!-- An outer join, though a row without its message never counts: H2 would else begin with all that waits, when its statistics
+         say so. -->
+    <select id="waitingFor" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
+        from ${prefix}FLW_PUBSUB_MATCH_KEY k left join ${prefix}FLW_PUBSUB_INBOX i on i.ID_ = k.INBOX_ID_
+        where k.EVENT_KEY_ = #{eventKey} and k.CONFIGURATION_ = #{configuration} and k.INBOX_ID_ > #{after}
+            and <include refid="pubsub.unindexed"><property name="column" value="i.STATE_"/></include> = 'WAITING' and i.REASON_ &lt;&gt; 'HELD_BACK'
+        order by k.EVENT_KEY_, k.CONFIGURATION_, k.INBOX_ID_ limit #{limit}
+    </select>
+
+    <select id="lock" resultType="long" flushCache="true">
+        select ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{state} and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        order by ID_ for update skip locked
+    </select>
+
+    <update id="mark">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX set REASON_ = 'IN_WORK' where ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <update id="open">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+        set STATE_ = 'OPEN', NEXT_ATTEMPT_ = current_timestamp(6),
+            REASON_ = case when EXPIRES_AT_ &lt;= current_timestamp(6) or REASON_ = 'HELD_BACK' then REASON_ end
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'WAITING' and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <select id="openFrom" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{row.channelKey} and CHANNEL_TENANT_ID_ = #{row.channelTenantId}
+            and ORDER_KEY_ = #{row.orderKey} and STATE_ = 'OPEN' and EVENT_KEY_ = #{row.eventKey}
+            and PUBLISHED_AT_ >= <include refid="pubsub.instant"><property name="parameter" value="row.publishedAt"/></include>
+            and (PUBLISHED_AT_ > <include refid="pubsub.instant"><property name="parameter" value="row.publishedAt"/></include>
+                or ID_ >= #{row.id})
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ limit #{limit}
+    </select>
+
+    <update id="hold">
+        update ${prefix}FLW_PUBSUB_INBOX
+        set STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN' and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <select id="oldestHeldBack" resultType="long" flushCache="true">
+        select ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{lane.channel.key} and CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
+            and ORDER_KEY_ = #{lane.orderKey} and STATE_ = 'WAITING' and EVENT_KEY_ = #{eventKey}
+            and <include refid="pubsub.unindexed"><property name="column" value="REASON_"/></include> = 'HELD_BACK'
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, EVENT_KEY_, PUBLISHED_AT_, ID_ limit 1
+    </select>
+
+    <!-- The reason stands in the statement: planned for any reason, PostgreSQL may walk the whole table for one that no row has. -->
+    <select id="waitingPageEnd" resultType="long" flushCache="true">
+        select max(ID_) from (
+            select ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where STATE_ = 'WAITING' and ID_ > #{after} and REASON_ =
+            <choose><when test="reason.name() == 'HELD_BACK'">'HELD_BACK'</when>
+            <when test="reason.name() == 'SUSPENDED'">'SUSPENDED'</when>
+            <when test="reason.name() == 'NO_EVENT_DEFINITION'">'NO_EVENT_DEFINITION'</when><otherwise>'NO_MATCH'</otherwise></choose>
+            order by STATE_, REASON_, ID_ limit #{limit}) p
+    </select>
+
+    <select id="waitingWithoutReason" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        where STATE_ = 'WAITING' and ID_ > 0 and REASON_ is null order by STATE_, REASON_, ID_ limit #{limit}
+    </select>
+
+    <select id="missedWakeUps" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select distinct i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
+        from ${prefix}FLW_PUBSUB_MATCH_KEY k
+        join ${prefix}ACT_RU_EVENT_SUBSCR s
+            on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
+        join ${prefix}FLW_PUBSUB_INBOX i on i.ID_ = k.INBOX_ID_
+        where k.INBOX_ID_ > #{after} and k.INBOX_ID_ &lt;= #{end}
+            and <include refid="pubsub.unindexed"><property name="column" value="i.STATE_"/></include> = 'WAITING' and i.REASON_ = 'NO_MATCH'
+            and (i.TENANT_ID_ = '' or s.TENANT_ID_ = i.TENANT_ID_)
+    </select>
+
+    <select id="defined" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
+        from ${prefix}FLW_PUBSUB_INBOX i
+        where i.STATE_ = 'WAITING' and i.REASON_ = 'NO_EVENT_DEFINITION' and i.ID_ > #{after} and i.ID_ &lt;= #{end}
+            and exists (select 1 from ${prefix}FLW_EVENT_DEFINITION d where d.KEY_ = i.EVENT_KEY_)
+    </select>
+
+    <select id="activated" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
+        from ${prefix}FLW_PUBSUB_INBOX i
+        where i.STATE_ = 'WAITING' and i.REASON_ = 'SUSPENDED' and i.ID_ > #{after} and i.ID_ &lt;= #{end}
+            and not exists (
+                select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k
+                join ${prefix}ACT_RU_EVENT_SUBSCR s
+                    on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
+                left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
+                left join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+                where k.INBOX_ID_ = i.ID_
+                    and (e.SUSPENSION_STATE_ = 2 or (s.EXECUTION_ID_ is null and d.SUSPENSION_STATE_ = 2)))
+            and not exists (
+                select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY m
+                where m.INBOX_ID_ = i.ID_ and m.CONFIGURATION_ like 'message:%')
+    </select>
+
+    <select id="heldBackByNothing" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        select h.ID_, h.CHANNEL_KEY_, h.CHANNEL_TENANT_ID_, h.ORDER_KEY_
+        from ${prefix}FLW_PUBSUB_INBOX h
+        where h.STATE_ = 'WAITING' and h.REASON_ = 'HELD_BACK' and h.ID_ > #{after} and h.ID_ &lt;= #{end}
+            and h.ID_ = (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
+                where w.CHANNEL_KEY_ = h.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = h.CHANNEL_TENANT_ID_
+                    and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = h.ORDER_KEY_ and w.EVENT_KEY_ = h.EVENT_KEY_
+                order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
+                    w.PUBLISHED_AT_, w.ID_ limit 1)
+            and not exists (
+                select 1 from ${prefix}FLW_PUBSUB_INBOX o
+                where o.CHANNEL_KEY_ = h.CHANNEL_KEY_ and o.CHANNEL_TENANT_ID_ = h.CHANNEL_TENANT_ID_
+                    and o.ORDER_KEY_ = h.ORDER_KEY_ and o.EVENT_KEY_ = h.EVENT_KEY_ and o.STATE_ = 'OPEN')
+    </select>
+
+</mapper>

@@ -1,0 +1,145 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
+<mapper namespace="io.github.flowablepubsub.store.InstanceMapper">
+
+    <sql id="waitGroup">
+        concat(coalesce(PROC_DEF_ID_, ''), '|', coalesce(ACTIVITY_ID_, ''), '|', EVENT_TYPE_, '|', coalesce(EVENT_NAME_, ''), '|',
+            coalesce(TENANT_ID_, ''))
+    </sql>
+
+    <sql id="subscriptions">
+        from ${prefix}ACT_RU_EVENT_SUBSCR
+        where EVENT_TYPE_ not in ('signal', 'compensate', 'variable') and (EXECUTION_ID_ is not null or SUB_SCOPE_ID_ is not null)
+        <if test="instances != null">
+            and (PROC_INST_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
+                or SCOPE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>)
+        </if>
+        <if test="cutoffs != null">
+            and <foreach collection="cutoffs" item="c" open="(" separator=" or " close=")">
+                (CREATED_ &lt;= #{c.createdBy} and <include refid="waitGroup"/>
+                    in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>)
+            </foreach>
+        </if>
+    </sql>
+
+    <select id="waitGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitGroup" flushCache="true">
+        select <include refid="waitGroup"/> GROUP_, g.* from (
+            select EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '') TENANT_ID_,
+                count(*) SUBSCRIPTIONS_, min(CREATED_) OLDEST_
+            <include refid="subscriptions"/>
+            group by EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '')) g
+    </select>
+
+    <select id="waits" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
+        select s.ID_, s.GROUP_, coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_, coalesce(s.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_,
+            <if test="cases">coalesce(s.ACTIVITY_ID_, p.ITEM_DEFINITION_ID_) ACTIVITY_, coalesce(e.BUSINESS_KEY_, c.BUSINESS_KEY_) KEY_,</if>
+            <if test="!cases">s.ACTIVITY_ID_, e.BUSINESS_KEY_,</if> s.CREATED_
+        from (
+            select l.*, <include refid="waitGroup"/> GROUP_ from (
+                select * <include refid="subscriptions"/> order by CREATED_ <if test="newest">desc</if>, ID_ limit #{limit}) l) s
+        left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
+        <if test="cases">
+            left join ${prefix}ACT_CMMN_RU_CASE_INST c on c.ID_ = s.SCOPE_ID_
+            left join ${prefix}ACT_CMMN_RU_PLAN_ITEM_INST p on p.ID_ = s.SUB_SCOPE_ID_
+        </if>
+        order by s.CREATED_, s.ID_
+    </select>
+
+    <!-- An asynchronous task with sendSynchronously sends in its continuation job. -->
+    <sql id="jobTable">
+        select ID_, ${state} STATE_, PROC_DEF_ID_, ELEMENT_ID_, PROCESS_INSTANCE_ID_, EXECUTION_ID_, TENANT_ID_, CREATE_TIME_, DUEDATE_,
+            EXCEPTION_MSG_
+        from ${prefix}${table}
+        where HANDLER_TYPE_ in ('async-send-event', 'async-continuation') and PROC_DEF_ID_ is not null and ELEMENT_ID_ is not null
+        <if test="job != null">and ID_ = #{job}</if>
+        <if test="instances != null">and PROCESS_INSTANCE_ID_ in
+            <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></if>
+    </sql>
+
+    <sql id="allJobs">
+        (
+            <include refid="jobTable"><property name="table" value="ACT_RU_JOB"/>
+                <property name="state" value="case when EXCEPTION_MSG_ is null then 'PENDING' else 'FAILING' end"/></include>
+            union all <include refid="jobTable"><property name="table" value="ACT_RU_SUSPENDED_JOB"/>
+                <property name="state" value="'PENDING'"/></include>
+            union all <include refid="jobTable"><property name="table" value="ACT_RU_TIMER_JOB"/>
+                <property name="state" value="'FAILING'"/></include>
+            union all <include refid="jobTable"><property name="table" value="ACT_RU_DEADLETTER_JOB"/>
+                <property name="state" value="'DEAD_LETTERED'"/></include>) j
+    </sql>
+
+    <sql id="jobGroup">concat(j.PROC_DEF_ID_, '|', j.ELEMENT_ID_, '|', j.STATE_)</sql>
+
+    <select id="jobGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$JobGroup" flushCache="true">
+        select <include refid="jobGroup"/> GROUP_, j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_, count(*) JOBS_
+        from <include refid="allJobs"/> group by j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_
+    </select>
+
+    <select id="jobs" resultType="io.github.flowablepubsub.store.InstanceMapper$JobRow" flushCache="true">
+        select j.ID_, <include refid="jobGroup"/> GROUP_, j.PROCESS_INSTANCE_ID_, j.EXECUTION_ID_, e.BUSINESS_KEY_,
+            coalesce(j.TENANT_ID_, '') TENANT_, j.CREATE_TIME_, j.DUEDATE_, j.EXCEPTION_MSG_
+        from <include refid="allJobs"/> left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_
+        where <include refid="jobGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by j.STATE_, j.CREATE_TIME_ limit #{limit}
+    </select>
+
+    <select id="instances" resultType="io.github.flowablepubsub.store.InstanceMapper$InstanceRow" flushCache="true">
+        select ID_, ${table.definition}, BUSINESS_KEY_, START_TIME_, ${table.end} ENDED_ from ${prefix}${table}
+        where <choose><when test="byBusinessKey">BUSINESS_KEY_</when><otherwise>ID_</otherwise></choose>
+            in <foreach collection="values" item="v" open="(" separator="," close=")">#{v}</foreach>
+        <if test="table.name() == 'ACT_RU_EXECUTION'">and ID_ = PROC_INST_ID_</if>
+        order by START_TIME_ desc limit #{limit}
+    </select>
+
+    <select id="subscribers" resultType="string" flushCache="true">
+        select coalesce(PROC_INST_ID_, SCOPE_ID_) from ${prefix}ACT_RU_EVENT_SUBSCR
+        where CONFIGURATION_ in <foreach collection="configurations" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and coalesce(PROC_INST_ID_, SCOPE_ID_) is not null limit #{limit}
+    </select>
+
+    <select id="withVariable" resultType="string" flushCache="true">
+        select coalesce(PROC_INST_ID_, SCOPE_ID_) from ${prefix}ACT_RU_VARIABLE
+        where TEXT_ = #{value} and NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and coalesce(PROC_INST_ID_, SCOPE_ID_) is not null limit #{limit}
+    </select>
+
+    <select id="variableValues" resultType="string" flushCache="true">
+        select TEXT_ from (
+            select NAME_, TEXT_ from ${prefix}ACT_RU_VARIABLE
+            where EXECUTION_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
+            union select NAME_, TEXT_ from ${prefix}ACT_RU_VARIABLE
+            where SCOPE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>) v
+        where TEXT_ is not null and NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+
+    <!-- Reads a bounded index range first: with a linguistic collation, PostgreSQL uses no index for "like". -->
+    <select id="keysFrom" resultType="string" flushCache="true">
+        select KEY_ from (
+            select CORRELATION_KEY_ KEY_ from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ >= #{prefix} order by CORRELATION_KEY_ limit 5000) m
+        where KEY_ like #{pattern} escape '!'
+        union select KEY_ from (
+            select BUSINESS_KEY_ KEY_ from ${prefix}ACT_RU_EXECUTION where BUSINESS_KEY_ >= #{prefix} order by BUSINESS_KEY_ limit 5000) e
+        where KEY_ like #{pattern} escape '!'
+        order by 1 limit #{limit}
+    </select>
+
+    <!-- "+ 0" keeps the planner from walking the primary key in search of a rare value. -->
+    <select id="messagesBy" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="io.github.flowablepubsub.store.OperatorMapper.inboxMessage"/>
+        where i.${by} in <foreach collection="values" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by i.ID_ + 0 desc limit #{limit}
+    </select>
+
+    <select id="messagesWithId" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.inUtc"/>
+        <foreach collection="channels" item="c" separator=" union all ">
+            select <include refid="pubsub.utcHint"/> <include refid="io.github.flowablepubsub.store.OperatorMapper.inboxMessage"/>
+            where i.CHANNEL_KEY_ = #{c.key} and i.CHANNEL_TENANT_ID_ = #{c.tenantId} and i.MESSAGE_ID_ = #{messageId}
+        </foreach>
+    </select>
+
+    <select id="triggered" resultType="io.github.flowablepubsub.store.InstanceMapper$TriggeredRow" flushCache="true">
+        select ID_, TRIGGERED_ from ${prefix}FLW_PUBSUB_INBOX
+        where TRIGGERED_ is not null and ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+</mapper>

@@ -1,0 +1,288 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
+<mapper namespace="io.github.flowablepubsub.store.OperatorMapper">
+
+    <!-- Asked for the order of ids, MySQL walks the primary key, through all finished rows. -->
+    <sql id="byState"><if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_STATE)</if></sql>
+
+    <!-- Always true. Without it PostgreSQL can't use its partial indexes, and reads all finished rows. -->
+    <sql id="partialIndex"><if test="_databaseId == 'postgres'">and ORDER_KEY_ >= ''</if></sql>
+
+    <!-- The columns of an InboxMessage, in the order of its components. -->
+    <sql id="inboxMessage">
+        i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.MESSAGE_ID_, i.EVENT_KEY_, i.CORRELATION_KEY_, i.ORDER_KEY_,
+            i.ORDERING_KEY_, i.STATE_, i.REASON_, i.ATTEMPTS_, i.DUPLICATES_,
+            <include refid="pubsub.micros"><property name="column" value="i.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
+            <include refid="pubsub.micros"><property name="column" value="i.RECEIVED_AT_"/></include> RECEIVED_AT_,
+            <include refid="pubsub.micros"><property name="column" value="i.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+            <include refid="pubsub.micros"><property name="column" value="i.EXPIRES_AT_"/></include> EXPIRES_AT_,
+            <include refid="pubsub.micros"><property name="column" value="i.FAILED_SINCE_"/></include> FAILED_SINCE_,
+            <include refid="pubsub.micros"><property name="column" value="i.WAITING_SINCE_"/></include> WAITING_SINCE_,
+            <include refid="pubsub.micros"><property name="column" value="i.ALARMED_AT_"/></include> ALARMED_AT_,
+            <include refid="pubsub.micros"><property name="column" value="i.FINISHED_AT_"/></include> FINISHED_AT_,
+            i.FINISHED_BY_, i.LAST_ERROR_, i.CLEARED_,
+        case when i.STATE_ = 'PARKED' then (
+            select j.ID_ from ${prefix}ACT_RU_DEADLETTER_JOB j
+            where j.CORRELATION_ID_ = concat('flwpubsub', lpad(concat(i.ID_, ''), 19, '0')) limit 1) end JOB_ID_,
+        <include refid="pubsub.clock"/> NOW_
+        from ${prefix}FLW_PUBSUB_INBOX i
+    </sql>
+
+    <!-- The state stands in the statement: planned for any, PostgreSQL uses no index of one. What is concatenated only checks rows
+         that another column finds: H2 and MariaDB would else take its index, and sort. -->
+    <select id="page" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.inUtc"/>
+        <foreach collection="filter.states" item="s" index="n" separator=" union all ">
+        select <include refid="pubsub.utcHint"/> * from (
+            select <include refid="inboxMessage"/>
+            <if test="filter.correlationKey == null and filter.messageId == null and filter.reason == null"><include refid="byState"/></if> where
+            <choose><when test="filter.correlationKey != null">concat(i.STATE_, '')</when><otherwise>i.STATE_</otherwise></choose> =
+            <choose><when test="s.name() == 'OPEN'">'OPEN'</when><when test="s.name() == 'WAITING'">'WAITING'</when>
+            <when test="s.name() == 'PARKED'">'PARKED'</when><when test="s.name() == 'DONE'">'DONE'</when>
+            <otherwise>'DISCARDED'</otherwise></choose>
+            <if test="newest">and i.ID_ &lt; #{after}</if><if test="!newest">and i.ID_ > #{after}</if>
+            <if test="!filter.anyChannel()">and
+                <choose><when test="filter.messageId != null">i.CHANNEL_KEY_</when>
+                <otherwise>concat(i.CHANNEL_KEY_, '')</otherwise></choose> = #{filter.channelKey}</if>
+            <if test="s.name() == 'OPEN'"><include refid="partialIndex"/></if>
+            <if test="filter.channelTenantId != null">and i.CHANNEL_TENANT_ID_ = #{filter.channelTenantId}</if>
+            <if test="filter.reason != null">and i.REASON_ = #{filter.reason}</if>
+            <if test="filter.eventKey != null">and i.EVENT_KEY_ = #{filter.eventKey}</if>
+            <if test="filter.correlationKey != null">and i.CORRELATION_KEY_ = #{filter.correlationKey}</if>
+            <if test="filter.messageId != null">and i.MESSAGE_ID_ = #{filter.messageId}</if>
+            <if test="filter.olderThan != null">and i.RECEIVED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{filter.olderThanMicros}"/></include></if>
+            <if test="filter.errorText != null">and lower(i.LAST_ERROR_) like #{filter.errorPattern} escape '!'</if>
+            order by i.STATE_ <if test="newest">desc</if>, i.ID_ <if test="newest">desc</if> limit #{limit}) p_${n}
+        </foreach>
+        order by 1 <if test="newest">desc</if> limit #{limit}
+    </select>
+
+    <select id="message" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="inboxMessage"/> where i.ID_ = #{id}
+    </select>
+
+    <select id="content" resultType="io.github.flowablepubsub.inbox.InboxContent" flushCache="true">
+        select PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
+    </select>
+
+    <sql id="group">
+        CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
+            <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_,
+            max(ID_) NEWEST_
+        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where STATE_ = '${state}' <include refid="partialIndex"/> order by STATE_ limit #{limit}) in_${state}
+        group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
+    </sql>
+
+    <select id="groups" resultType="io.github.flowablepubsub.inbox.InboxGroups$Group" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="group"><property name="state" value="OPEN"/></include>
+        union all select <include refid="group"><property name="state" value="WAITING"/></include>
+        union all select <include refid="group"><property name="state" value="PARKED"/></include>
+    </select>
+
+    <select id="groupsOf" resultType="io.github.flowablepubsub.inbox.InboxGroups$Group" flushCache="true">
+        <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
+            <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_, max(ID_) NEWEST_
+        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = '${state}' and ORDER_KEY_ >= ' '
+            limit #{limit}) g
+        group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
+    </select>
+
+    <select id="lastDay" resultType="io.github.flowablepubsub.inbox.InboxGroups$Hour" flushCache="true">
+        <include refid="pubsub.select"/> AT_ - mod(AT_, 3600000000) HOUR_, STATE_, count(*) MESSAGES_ from (
+            select <include refid="pubsub.micros"><property name="column" value="RECEIVED_AT_"/></include> AT_, STATE_
+            from ${prefix}FLW_PUBSUB_INBOX order by ID_ desc limit #{limit}) r
+        where AT_ > <include refid="pubsub.clock"/> - 86400000000
+        group by AT_ - mod(AT_, 3600000000), STATE_
+    </select>
+
+    <!-- Older messages of a lane. -->
+    <sql id="older">
+        select i.ID_, i.PUBLISHED_AT_ from ${prefix}FLW_PUBSUB_INBOX i
+        where i.CHANNEL_KEY_ = #{lane.channel.key} and i.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
+            and i.ORDER_KEY_ = #{lane.orderKey}
+            and i.PUBLISHED_AT_ &lt;= <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>
+            and (i.PUBLISHED_AT_ &lt; <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>
+                or i.ID_ &lt; #{id})
+    </sql>
+
+    <!-- The oldest of them. -->
+    <sql id="first">
+        order by i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.STATE_, i.ORDER_KEY_, i.PUBLISHED_AT_, i.ID_ limit 1
+    </sql>
+
+    <select id="blocker" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> b.ID_ from (
+            select * from (<include refid="older"/> and i.STATE_ = 'OPEN' <include refid="first"/>) o
+            union all
+            select * from (<include refid="older"/> and i.STATE_ = 'WAITING' and i.EVENT_KEY_ = #{eventKey,jdbcType=VARCHAR}
+                <include refid="first"/>) w) b
+        order by b.PUBLISHED_AT_, b.ID_ limit 1
+    </select>
+
+    <select id="parked" resultType="io.github.flowablepubsub.store.OperatorMapper$ParkedRow" flushCache="true">
+        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/>
+        where STATE_ = 'PARKED' and ID_ > #{after}
+        order by STATE_, ID_ limit #{limit}
+    </select>
+
+    <select id="lockParked" resultType="long" flushCache="true">
+        select ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'PARKED'
+        for update skip locked
+    </select>
+
+    <!-- Every order key is beyond a blank; it is the condition of PostgreSQL's partial indexes, of which a mere "not null" does
+         not make sure. -->
+    <select id="countUnfinished" resultType="io.github.flowablepubsub.store.OperatorMapper$Count" flushCache="true">
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+        select max(CHANNEL_KEY_) CHANNEL_KEY_, 'OPEN' STATE_, count(*) ROWS_ from (
+            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
+                and STATE_ = 'OPEN' and ORDER_KEY_ >= ' '
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) o_${i} having count(*) > 0
+        union all
+        select max(CHANNEL_KEY_) CHANNEL_KEY_, 'WAITING' STATE_, count(*) ROWS_ from (
+            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
+                and STATE_ = 'WAITING' and ORDER_KEY_ >= ' '
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) w_${i} having count(*) > 0
+        </foreach>
+    </select>
+
+    <select id="countParked" resultType="io.github.flowablepubsub.store.OperatorMapper$Count" flushCache="true">
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+            select max(CHANNEL_KEY_) CHANNEL_KEY_, 'PARKED' STATE_, count(*) ROWS_ from (
+                select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+                <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_LANE)</if>
+                where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId} and STATE_ = 'PARKED' and ORDER_KEY_ >= ' '
+                order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) p_${i}
+            having count(*) > 0
+        </foreach>
+    </select>
+
+    <!-- How long ago something was, in microseconds. -->
+    <sql id="age"><include refid="pubsub.clock"/> - <include refid="pubsub.micros"><property name="column" value="AT_"/></include> AGE_</sql>
+
+    <!-- The reason stands in the statement, as in InboxMapper.waitingPageEnd. -->
+    <sql id="oldestWaiting">
+        union all select 'WAITING' STATE_, <include refid="age"/> from (
+            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
+            <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_WALK)</if>
+            where STATE_ = 'WAITING' and ID_ > 0 and REASON_ = '${reason}'
+            order by STATE_, REASON_, ID_ limit 1) w_${reason}
+    </sql>
+
+    <select id="oldest" resultType="io.github.flowablepubsub.store.OperatorMapper$Oldest" flushCache="true">
+        <include refid="pubsub.select"/> 'PARKED' STATE_, <include refid="age"/> from (
+            select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/> where STATE_ = 'PARKED'
+            order by STATE_, ID_ limit 1) p
+        <include refid="oldestWaiting"><property name="reason" value="NO_MATCH"/></include>
+        <include refid="oldestWaiting"><property name="reason" value="NO_EVENT_DEFINITION"/></include>
+        <include refid="oldestWaiting"><property name="reason" value="SUSPENDED"/></include>
+        <include refid="oldestWaiting"><property name="reason" value="HELD_BACK"/></include>
+        <foreach collection="channels" item="c" index="i">
+        union all select 'OPEN' STATE_, <include refid="age"/> from (
+            select NEXT_ATTEMPT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
+                and STATE_ = 'OPEN' and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
+            and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
+                where p.CHANNEL_KEY_ = #{c.key} and p.CHANNEL_TENANT_ID_ = #{c.tenantId} and p.SCOPE_ is not null)
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit 1) o_${i}
+        </foreach>
+    </select>
+
+    <select id="channelBehind" resultType="string" flushCache="true">
+        select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ > #{after}
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1
+    </select>
+
+    <select id="tenantBehind" resultType="string" flushCache="true">
+        select CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{key}
+        <if test="after != null">and CHANNEL_TENANT_ID_ > #{after}</if>
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1
+    </select>
+
+    <select id="finished" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> ID_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and CLEARED_ = #{cleared} and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{micros}"/></include>
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit #{limit}
+    </select>
+
+    <select id="dueForRetention" resultType="io.github.flowablepubsub.inbox.ChannelId" flushCache="true">
+        <include refid="pubsub.inUtc"/>
+        <foreach collection="channels" item="c" index="i" separator=" union all ">
+        select <include refid="pubsub.utcHint"/> * from (
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 0
+                and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.withBody}"/></include>
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) w_${i}
+        union all
+        select <include refid="pubsub.utcHint"/> * from (
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 1
+                and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.cleared}"/></include>
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) c_${i}
+        </foreach>
+    </select>
+
+    <select id="lockFinished" resultType="io.github.flowablepubsub.store.OperatorMapper$Finished" flushCache="true">
+        select ID_, MESSAGE_ID_, DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> in ('DONE', 'DISCARDED') and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        order by ID_ for update skip locked
+    </select>
+
+    <select id="uncleared" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="inboxMessage"/> where i.CLEARED_ = 0 and i.ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        order by i.ID_
+    </select>
+
+    <update id="clear">
+        update ${prefix}FLW_PUBSUB_INBOX
+        set PAYLOAD_ = null, PAYLOAD_BYTES_ = null, ATTRIBUTES_ = '{}', LAST_ERROR_ = null, CLEARED_ = 1,
+            ORIGINAL_BYTES_ = null, ORIGINAL_ATTRIBUTES_ = null
+        where ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <delete id="remove">
+        delete from ${prefix}FLW_PUBSUB_INBOX where ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </delete>
+
+    <select id="lockRows" resultType="io.github.flowablepubsub.store.OperatorMapper$LockRow" flushCache="true">
+        <include refid="pubsub.select"/> l.ORDER_KEY_,
+            case when l.CREATED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{micros}"/></include>
+                and not exists (
+                    select 1 from ${prefix}FLW_PUBSUB_INBOX o
+                    where o.CHANNEL_KEY_ = l.CHANNEL_KEY_ and o.CHANNEL_TENANT_ID_ = l.CHANNEL_TENANT_ID_
+                        and o.ORDER_KEY_ = l.ORDER_KEY_ and o.STATE_ = 'OPEN')
+                and not exists (
+                    select 1 from ${prefix}FLW_PUBSUB_INBOX w
+                    where w.CHANNEL_KEY_ = l.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = l.CHANNEL_TENANT_ID_
+                        and w.ORDER_KEY_ = l.ORDER_KEY_ and w.STATE_ = 'WAITING')
+                then 1 else 0 end IDLE_
+        from ${prefix}FLW_PUBSUB_LANE l
+        where l.CHANNEL_KEY_ = #{channel.key} and l.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and l.ORDER_KEY_ > #{after}
+        order by l.CHANNEL_KEY_, l.CHANNEL_TENANT_ID_, l.ORDER_KEY_ limit #{limit}
+    </select>
+
+    <select id="lockLanes" resultType="string" flushCache="true">
+        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in
+        <foreach collection="orderKeys" item="key" open="(" separator="," close=")">#{key}</foreach>
+        order by ORDER_KEY_ for update skip locked
+    </select>
+
+    <delete id="removeLanes">
+        delete from ${prefix}FLW_PUBSUB_LANE
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in
+        <foreach collection="orderKeys" item="key" open="(" separator="," close=")">#{key}</foreach>
+    </delete>
+
+</mapper>
