@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.channel.EventDefinitions;
-import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.pipeline.MessageReader;
 import java.util.function.BooleanSupplier;
 
 /** Says that a message was delivered, and does nothing: what is left is the cost of the inbox itself. */

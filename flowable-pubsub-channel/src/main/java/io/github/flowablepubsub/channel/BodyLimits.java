@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.channel;
 
-import io.github.flowablepubsub.reading.Limits;
-
 /**
  * The limits for reading one message body, set by {@code consumer.limits} in a channel file. A message whose body
  * exceeds one of them is unreadable.
@@ -22,9 +20,5 @@ public record BodyLimits(
     static BodyLimits defaults() {
         return ChannelConfigReader.MAPPER.convertValue(
                 ChannelConfigReader.builtIn().at("/consumer/limits"), BodyLimits.class);
-    }
-
-    Limits forReading() {
-        return new Limits(maxDepth, maxTokens, maxTreeTokens, maxInflatedBytes.bytes());
     }
 }

@@ -8,6 +8,8 @@ import static io.github.flowablepubsub.channel.Property.Text.XPATH;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.reading.Limits;
+import io.github.flowablepubsub.reading.Location;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -77,78 +79,23 @@ public record ChannelConfig(
                 : subscriptions == null ? List.of() : List.copyOf(subscriptions);
     }
 
-    /** Creates a configuration without the dead-letter output names, a mapping or a schema. */
-    public ChannelConfig(
-            String key,
-            String channelType,
-            String type,
-            @Nullable String name,
-            @Nullable String description,
-            @Nullable String category,
-            @Nullable Object extension,
-            @Nullable String subscription,
-            List<String> subscriptions,
-            @Nullable ConnectionSettings connection,
-            @Nullable String eventKeyAttribute,
-            @Nullable KeyDetection channelEventKeyDetection,
-            @Nullable TenantDetection channelEventTenantIdDetection,
-            String deserializerType,
-            @Nullable String deserializerDelegateExpression,
-            @Nullable String eventFilterDelegateExpression,
-            @Nullable String payloadExtractorDelegateExpression,
-            @Nullable String eventTransformerDelegateExpression,
-            @Nullable String pipelineDelegateExpression,
-            @Nullable String claimCheckDelegateExpression,
-            @Nullable String messageIdOutputName,
-            @Nullable String publishTimeOutputName,
-            @Nullable String orderingKeyOutputName,
-            @Nullable String deliveryAttemptOutputName,
-            @Nullable BpmnMessageTarget correlation,
-            ChannelPolicy policy,
-            ConsumerSettings consumer) {
-        this(
-                key,
-                channelType,
-                type,
-                name,
-                description,
-                category,
-                extension,
-                subscription,
-                subscriptions,
-                connection,
-                eventKeyAttribute,
-                channelEventKeyDetection,
-                channelEventTenantIdDetection,
-                deserializerType,
-                deserializerDelegateExpression,
-                eventFilterDelegateExpression,
-                payloadExtractorDelegateExpression,
-                eventTransformerDelegateExpression,
-                pipelineDelegateExpression,
-                claimCheckDelegateExpression,
-                messageIdOutputName,
-                publishTimeOutputName,
-                orderingKeyOutputName,
-                deliveryAttemptOutputName,
-                correlation,
-                policy,
-                consumer,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /** Flowable's {@code channelEventKeyDetection} section: how the event key is found. */
     public record KeyDetection(
             @Property("The same event for all messages.") @Nullable String fixedValue,
             @Property("Field of the JSON body.") @Nullable String jsonField,
             @Property(value = "JSON pointer.", text = JSON_POINTER) @Nullable String jsonPointerExpression,
             @Property(value = "XPath expression.", text = XPATH) @Nullable String xmlXPathExpression,
-            @Property("Bean that finds the event key.") @Nullable String delegateExpression) {}
+            @Property("Bean that finds the event key.") @Nullable String delegateExpression) {
+
+        /** Returns where the event key is in a body of this format; null if it is not read from the body. */
+        public @Nullable Location location(boolean xml) {
+            if (!xml && jsonField != null) {
+                return new Location("", jsonField);
+            }
+            String path = xml ? xmlXPathExpression : jsonPointerExpression;
+            return path == null ? null : Location.at(path);
+        }
+    }
 
     /** Flowable's {@code channelEventTenantIdDetection} section: how the tenant is found. */
     public record TenantDetection(
@@ -252,7 +199,17 @@ public record ChannelConfig(
                 .anyMatch(field::equals);
     }
 
-    boolean findsTenantInBody() {
+    /** Returns {@code consumer.limits} in the form that decoders take. */
+    public Limits readingLimits() {
+        BodyLimits limits = consumer.limits();
+        return new Limits(
+                limits.maxDepth(),
+                limits.maxTokens(),
+                limits.maxTreeTokens(),
+                limits.maxInflatedBytes().bytes());
+    }
+
+    public boolean findsTenantInBody() {
         return channelEventTenantIdDetection != null
                 && (channelEventTenantIdDetection.jsonPointerExpression() != null
                         || channelEventTenantIdDetection.xPathExpression() != null);

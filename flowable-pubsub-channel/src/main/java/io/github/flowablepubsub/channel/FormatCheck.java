@@ -34,7 +34,7 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
             ChannelConfig.KeyDetection key = config.channelEventKeyDetection();
             String problem = "can't look into a raw body; use fixedValue or delegateExpression";
             check.require(
-                    key == null || Detection.location(key, false) == null,
+                    key == null || key.location(false) == null,
                     "channelEventKeyDetection",
                     problem + ", or eventKeyAttribute");
             check.require(!config.findsTenantInBody(), "channelEventTenantIdDetection", problem);

@@ -20,7 +20,7 @@ public record MappingSettings(
         events = events == null ? Map.of() : Map.copyOf(events);
     }
 
-    Mapping of(String eventKey) {
+    public Mapping of(String eventKey) {
         MappingSettings event = events.getOrDefault(eventKey, this);
         Map<String, String> merged = new HashMap<>(fields);
         merged.putAll(event.fields);

@@ -47,43 +47,6 @@ public record OutboundChannelConfig(
         attributes = attributes == null ? Map.of() : Map.copyOf(attributes);
     }
 
-    /** Creates a configuration without fixed attributes or CloudEvents. */
-    public OutboundChannelConfig(
-            String key,
-            String channelType,
-            String type,
-            @Nullable String name,
-            @Nullable String description,
-            @Nullable String category,
-            @Nullable Object extension,
-            String topic,
-            @Nullable ConnectionSettings connection,
-            @Nullable OrderingKey orderingKey,
-            @Nullable String eventKeyAttribute,
-            String serializerType,
-            @Nullable String serializerDelegateExpression,
-            @Nullable String pipelineDelegateExpression,
-            PublisherSettings publisher) {
-        this(
-                key,
-                channelType,
-                type,
-                name,
-                description,
-                category,
-                extension,
-                topic,
-                connection,
-                orderingKey,
-                eventKeyAttribute,
-                serializerType,
-                serializerDelegateExpression,
-                pipelineDelegateExpression,
-                publisher,
-                Map.of(),
-                null);
-    }
-
     /** The context attributes of the CloudEvents that a channel sends. */
     public record CloudEvents(
             @Property(value = "ce-source, a URI reference.", required = true) String source,

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
 import io.github.flowablepubsub.reading.Decoder;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.flowable.eventregistry.model.InboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +34,22 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
      */
     volatile @Nullable Decoder decoder;
 
-    final ChannelWarnings warnings = new ChannelWarnings();
-
     /** Wraps the file's content. The key is set at once, because Flowable needs it even if the file is unusable. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public PubSubInboundChannelModel(Map<String, @Nullable Object> file) {
         this.file = file;
         setType(TYPE);
         setKey(file.get("key") instanceof String key ? key : null);
+    }
+
+    /** Returns the decoder of message bodies; the supplier makes it if the file names no schema. */
+    public Decoder decoder(Supplier<Decoder> withoutSchema) {
+        Decoder current = decoder;
+        if (current == null) {
+            current = withoutSchema.get();
+            decoder = current;
+        }
+        return current;
     }
 
     /** Returns the file's content with placeholders unresolved. Flowable compares it to detect a changed channel. */

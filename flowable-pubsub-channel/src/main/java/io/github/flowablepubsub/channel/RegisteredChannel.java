@@ -22,12 +22,12 @@ public record RegisteredChannel(
         return new RegisteredChannel(id, config, model, others);
     }
 
-    InboundEventProcessingPipeline pipeline() {
+    public InboundEventProcessingPipeline pipeline() {
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
     }
 
     /** Returns the extra bytes that a gzip body takes while it is read; 0 for an uncompressed body. */
     public long inflatedSize(ByteString body) {
-        return Gzip.inflatedSize(body, config.consumer().limits().forReading());
+        return Gzip.inflatedSize(body, config.readingLimits());
     }
 }

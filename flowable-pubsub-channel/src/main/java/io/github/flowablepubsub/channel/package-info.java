@@ -1,6 +1,6 @@
 /**
- * Reads {@code .channel} files, tracks the deployed channels, and turns their messages into events. It must not depend
- * on the Pub/Sub client, on correlation, or on Jackson 3, which only Flowable 8 has.
+ * Loads and validates {@code .channel} files, and tracks the deployed channels. It must not depend on the Pub/Sub
+ * client, on correlation, or on Jackson 3, which only Flowable 8 has.
  */
 @NullMarked
 package io.github.flowablepubsub.channel;

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
-import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MatchKeys;

@@ -4,14 +4,14 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
-import io.github.flowablepubsub.channel.EventDefinitions;
-import io.github.flowablepubsub.channel.MessageReader;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.Triggered;
@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
@@ -79,7 +80,7 @@ public class Correlator {
             }
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
-                found = find(channel, reader.withBody(channel, message));
+                found = find(channel, reader.readWithBody(channel, message));
             }
             return found.rejection() == null ? deliver(found, beforeDelivery) : found.rejection();
         });
@@ -91,7 +92,7 @@ public class Correlator {
         Found found = find(channel, message);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
-            Reading unused =
+            ReadResult unused =
                     reader.readUnfiltered(channel, message); // loads its event definition, which may count as a change
             return changes == definitions.changes() ? found : find(channel, message);
         }
@@ -114,15 +115,18 @@ public class Correlator {
     }
 
     private Found find(RegisteredChannel channel, Incoming message) {
-        Reading reading = reader.readUnfiltered(channel, message);
-        if (reading instanceof Reading.Events events) {
+        return find(channel, reader.readUnfiltered(channel, message));
+    }
+
+    private Found find(RegisteredChannel channel, ReadResult reading) {
+        if (reading instanceof ReadResult.Events events) {
             Found found = find(events.events(), channel.config());
             Outcome rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
-        } else if (reading instanceof Reading.UnknownEvent unknown) {
+        } else if (reading instanceof ReadResult.UnknownEvent unknown) {
             return new Found(Outcome.unknownEvent(unknown.eventKey()));
-        } else if (reading instanceof Reading.Unreadable unreadable) {
+        } else if (reading instanceof ReadResult.Unreadable unreadable) {
             return new Found(new Outcome(Reason.UNREADABLE, unreadable.error()));
         }
         return new Found(new Outcome(Reason.FILTERED, ""));
@@ -282,7 +286,7 @@ public class Correlator {
      * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
      */
     public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver) {
-        Route route = routeByHand(channel, reader.withBody(channel, message));
+        Route route = routeByHand(channel, () -> reader.readWithBody(channel, message));
         EventSubscription to = ReceiverSelection.byHand(route.find(), receiver, receivers::details);
         if (receivers.isSuspended(to)) {
             throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
@@ -303,13 +307,15 @@ public class Correlator {
      * @throws NotReceivingException when the message can't be looked up
      */
     public List<Subscription> candidates(RegisteredChannel channel, Incoming message) {
-        return ReceiverSelection.candidates(routeByHand(channel, message).find(), receivers::details);
+        return ReceiverSelection.candidates(
+                routeByHand(channel, () -> reader.readUnfiltered(channel, message))
+                        .find(),
+                receivers::details);
     }
 
-    private Route routeByHand(RegisteredChannel channel, Incoming message) {
+    private Route routeByHand(RegisteredChannel channel, Supplier<ReadResult> read) {
         definitions.refresh();
-        if (!(reader.readUnfiltered(channel, message) instanceof Reading.Events events)
-                || events.events().size() != 1) {
+        if (!(read.get() instanceof ReadResult.Events events) || events.events().size() != 1) {
             throw new NotReceivingException(
                     "The message is not read as one event of a definition that is deployed, as a"
                             + " chosen receiver needs it");
@@ -332,7 +338,7 @@ public class Correlator {
         var consumer = eventRegistry.getNonMatchingEventConsumer();
         if (consumer != null
                 && !message.cleared()
-                && reader.readUnfiltered(channel, message.incoming(session)) instanceof Reading.Events read) {
+                && reader.readUnfiltered(channel, message.incoming(session)) instanceof ReadResult.Events read) {
             beforeConsumer.run();
             for (EventInstance event : read.events()) {
                 consumer.handleNonMatchingEvent(
@@ -345,7 +351,7 @@ public class Correlator {
     public String diagnose(InboxSession session, RegisteredChannel channel, InboxRow message) {
         List<EventInstance> found = List.of();
         if (!message.cleared()
-                && reader.readUnfiltered(channel, message.incoming(session)) instanceof Reading.Events events) {
+                && reader.readUnfiltered(channel, message.incoming(session)) instanceof ReadResult.Events events) {
             found = events.events();
         }
         return new NoMatchDiagnosis(receivers).describe(session, message, found);

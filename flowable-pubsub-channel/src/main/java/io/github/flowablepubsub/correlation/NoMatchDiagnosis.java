@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
-import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;

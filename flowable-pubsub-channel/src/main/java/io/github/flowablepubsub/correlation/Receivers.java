@@ -2,11 +2,11 @@ package io.github.flowablepubsub.correlation;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;

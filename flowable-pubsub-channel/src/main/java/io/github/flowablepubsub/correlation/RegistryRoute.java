@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
-import io.github.flowablepubsub.channel.MessageKeys;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.MatchKeys;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

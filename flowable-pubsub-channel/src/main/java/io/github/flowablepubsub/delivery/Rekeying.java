@@ -1,14 +1,15 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.base.Strings;
-import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.MessageReader;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.pipeline.MessageKeys;
+import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
@@ -44,10 +45,10 @@ record Rekeying(MessageReader reader, MessageStore store) {
         KeyReader keys = new KeyReader(reader, row.eventKey());
         String orderingKey = Strings.nullToEmpty(row.orderingKey());
         KeyReader.Result read = keys.read(channel, message, orderingKey);
-        if (read.reading() instanceof Reading.Filtered) {
+        if (read.reading() instanceof ReadResult.Filtered) {
             return rejected(MessageState.DISCARDED, Reason.FILTERED, null);
         }
-        if (read.reading() instanceof Reading.Unreadable unreadable
+        if (read.reading() instanceof ReadResult.Unreadable unreadable
                 && read.keys().eventKey() == null) {
             // The filter has not passed it, and may be what fails.
             return rejected(MessageState.PARKED, Reason.UNREADABLE, unreadable.error());
@@ -66,7 +67,7 @@ record Rekeying(MessageReader reader, MessageStore store) {
 
     private static boolean improves(InboxRow row, KeyReader.Result read) {
         MessageKeys keys = read.keys();
-        if (!(read.reading() instanceof Reading.Events)) {
+        if (!(read.reading() instanceof ReadResult.Events)) {
             return row.eventKey() == null && keys.eventKey() != null;
         }
         return !Objects.equals(row.eventKey(), keys.eventKey())

@@ -2,11 +2,8 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.channel.MessageReader;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
-import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -14,6 +11,9 @@ import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
@@ -99,13 +99,13 @@ record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator 
         Incoming message = content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
         KeyReader.Result read =
                 new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
-        if (read.reading() instanceof Reading.Events events) {
+        if (read.reading() instanceof ReadResult.Events events) {
             return new Accepted(channel, events.events(), read.row(channel.id(), message, content, null, null));
-        } else if (read.reading() instanceof Reading.Unreadable unreadable) {
+        } else if (read.reading() instanceof ReadResult.Unreadable unreadable) {
             return new Refused("The edited message can't be read. "
                     + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
                             .summary());
-        } else if (read.reading() instanceof Reading.UnknownEvent unknown) {
+        } else if (read.reading() instanceof ReadResult.UnknownEvent unknown) {
             return new Refused("No event definition has the key " + Texts.printable(unknown.eventKey()));
         }
         return new Refused("The channel's filter would drop the edited message");

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.base.CharMatcher;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.channel.MessageReader;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -16,6 +15,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
+import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.PausedChannels;

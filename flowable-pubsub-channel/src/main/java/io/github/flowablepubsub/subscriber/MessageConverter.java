@@ -4,14 +4,14 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy;
-import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.pipeline.MessageKeys;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.Causes;
@@ -70,7 +70,7 @@ record MessageConverter(MessageStore store) {
         KeyReader.Result read =
                 received.keys().read(channel, incoming, received.message().getOrderingKey());
         InboxContent content = InboxContent.of(incoming.body(), incoming.attributes());
-        if (isDirect(channel) && read.reading() instanceof Reading.Unreadable unreadable) {
+        if (isDirect(channel) && read.reading() instanceof ReadResult.Unreadable unreadable) {
             return read.row(channel.id(), incoming, content, Reason.UNREADABLE, unreadable.error());
         }
         return row(channel, incoming, read, content, null);
@@ -144,7 +144,7 @@ record MessageConverter(MessageStore store) {
                 channel.id(),
                 message,
                 content,
-                read.reading() instanceof Reading.Filtered ? Reason.FILTERED : null,
+                read.reading() instanceof ReadResult.Filtered ? Reason.FILTERED : null,
                 note);
     }
 

@@ -2,11 +2,11 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.delivery.KeyReader;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.MessageStore;

@@ -2,8 +2,6 @@ package io.github.flowablepubsub.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.inbox.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,20 +17,20 @@ class DedupKeysTest {
 
     private static final Map<String, String> ATTRIBUTES = Map.of("eventId", "E-1", "blank", " ");
 
-    private static Reading event(String tenant, @Nullable Object orderId, @Nullable Object part) {
+    private static ReadResult event(String tenant, @Nullable Object orderId, @Nullable Object part) {
         List<EventPayloadInstance> payload = new ArrayList<>();
         payload.add(new EventPayloadInstanceImpl(EventPayload.correlation("orderId", "string"), orderId));
         payload.add(new EventPayloadInstanceImpl(EventPayload.correlation("part", "integer"), part));
-        return new Reading.Events(List.of(new EventInstanceImpl("done", payload, tenant)));
+        return new ReadResult.Events(List.of(new EventInstanceImpl("done", payload, tenant)));
     }
 
-    private static @Nullable String key(String word, Reading reading) {
+    private static @Nullable String key(String word, ReadResult reading) {
         return MessageKeys.dedupKey(reading, word, ATTRIBUTES);
     }
 
     @Test
     void theKeyIsOfItsEventAndTenant() {
-        Reading event = event("", "A-1", 3);
+        ReadResult event = event("", "A-1", 3);
         assertThat(key("none", event)).isNull();
         assertThat(key("payload:orderId", event)).isEqualTo("done/A-1");
         assertThat(key("payload:part", event)).isEqualTo("done/3");
@@ -63,8 +61,8 @@ class DedupKeysTest {
 
     @Test
     void whatCantBeReadHasItsAttributesOnly() {
-        for (Reading reading :
-                List.of(new Reading.Unreadable("x"), new Reading.UnknownEvent("e"), new Reading.Filtered())) {
+        for (ReadResult reading :
+                List.of(new ReadResult.Unreadable("x"), new ReadResult.UnknownEvent("e"), new ReadResult.Filtered())) {
             assertThat(key("attribute:eventId", reading)).isEqualTo("E-1");
             assertThat(key("payload:orderId", reading)).isNull();
             assertThat(key("correlationKey", reading)).isNull();

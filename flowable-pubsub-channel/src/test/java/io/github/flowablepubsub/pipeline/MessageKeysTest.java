@@ -2,8 +2,6 @@ package io.github.flowablepubsub.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.Reading;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
@@ -24,7 +22,7 @@ class MessageKeysTest {
                 new EventPayloadInstanceImpl(EventPayload.correlation("tranche", "integer"), 3));
         List<EventPayloadInstance> used = order.equals("correlationKey") ? payload.subList(0, 1) : payload;
         return MessageKeys.of(
-                new Reading.Events(List.of(new EventInstanceImpl("e", used, tenantId))), "17", order, orderingKey);
+                new ReadResult.Events(List.of(new EventInstanceImpl("e", used, tenantId))), "17", order, orderingKey);
     }
 
     @Test
@@ -43,7 +41,7 @@ class MessageKeysTest {
         assertThat(keys("", "7", order, "k").orderKey()).isEqualTo("k");
         assertThat(keys("a", "7", order, "k").orderKey()).as("of all tenants").isEqualTo("k");
         assertThat(keys("", "7", order, "").orderKey()).as("without one").isEqualTo("#17");
-        Reading unreadable = new Reading.Unreadable("not JSON");
+        ReadResult unreadable = new ReadResult.Unreadable("not JSON");
         assertThat(MessageKeys.of(unreadable, "17", order, "k").orderKey()).isEqualTo("k");
         assertThat(MessageKeys.of(unreadable, "17", order, "").orderKey()).isEqualTo("#17");
         assertThat(MessageKeys.of(unreadable, "17", "correlationKey", "k").orderKey())

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -198,7 +198,7 @@ class BodiesTest {
         });
         assertThat(failing.read("{}").problem()).doesNotContain("secret");
         assertThat(failing.read("secret").problem()).doesNotContain("secret");
-        Reading nested = lab.channel("orderId:string:key", "")
+        ReadResult nested = lab.channel("orderId:string:key", "")
                 .read("{'secret@example.com': {'order_id': 1}}")
                 .reading();
         assertThat(nested.toString()).contains("/*/order_id exists; set mapping.fields.orderId");

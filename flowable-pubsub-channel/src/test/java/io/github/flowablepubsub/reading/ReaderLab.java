@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.channel.EventDefinitions;
-import io.github.flowablepubsub.channel.MessageReader;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.ByteArrayOutputStream;
@@ -116,11 +116,11 @@ public final class ReaderLab implements AutoCloseable {
     }
 
     /** What was read. */
-    public record Result(Reading reading) {
+    public record Result(ReadResult reading) {
         public Map<String, Object> values() {
-            assertThat(reading).isInstanceOf(Reading.Events.class);
+            assertThat(reading).isInstanceOf(ReadResult.Events.class);
             Map<String, Object> values = new LinkedHashMap<>();
-            ((Reading.Events) reading)
+            ((ReadResult.Events) reading)
                     .events()
                     .get(0)
                     .getPayloadInstances()
@@ -130,13 +130,13 @@ public final class ReaderLab implements AutoCloseable {
 
         /** The part of the error that is logged. */
         String problem() {
-            assertThat(reading).isInstanceOf(Reading.Unreadable.class);
-            String error = ((Reading.Unreadable) reading).error();
+            assertThat(reading).isInstanceOf(ReadResult.Unreadable.class);
+            String error = ((ReadResult.Unreadable) reading).error();
             return error.substring(0, error.indexOf(Reason.MESSAGES));
         }
 
         boolean parked() {
-            return reading instanceof Reading.Unreadable;
+            return reading instanceof ReadResult.Unreadable;
         }
 
         /** The values, or the problem, with single quotes. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.pubsub.v1.PubsubMessage;
-import io.github.flowablepubsub.channel.Reading;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -128,7 +128,7 @@ class UnchangedValuesTest {
         assertThat(read(Carrier.JSON, "json:full", tree, tree).values().get("v").toString())
                 .endsWith("\"v\":" + tree + "}}");
         ReaderLab.Result field = read(Carrier.JSON, "json", tree, tree);
-        if (field.reading() instanceof Reading.Events) {
+        if (field.reading() instanceof ReadResult.Events) {
             assertThat(field.values().get("v")).hasToString(tree);
         } else {
             assertThat(field.problem()).contains("more digits than a double");

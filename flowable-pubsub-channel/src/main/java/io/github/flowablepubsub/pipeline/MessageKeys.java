@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import com.google.common.base.Joiner;
 import io.github.flowablepubsub.Internal;
@@ -30,13 +30,13 @@ public record MessageKeys(
      * @param order {@code policy.order}; a message without a value for it gets a lane of its own
      * @param orderingKey Pub/Sub's ordering key; empty if there is none
      */
-    public static MessageKeys of(Reading reading, String messageId, String order, String orderingKey) {
+    public static MessageKeys of(ReadResult reading, String messageId, String order, String orderingKey) {
         EventInstance event = first(reading);
         String key = order.equals("orderingKey") ? orderingKey : event == null ? "" : orderKey(event, order);
         String lane = key.isEmpty() ? Keys.ownLane(messageId) : Keys.indexed(key);
         if (event == null) {
             return new MessageKeys(
-                    reading instanceof Reading.UnknownEvent unknown ? Keys.indexed(unknown.eventKey()) : null,
+                    reading instanceof ReadResult.UnknownEvent unknown ? Keys.indexed(unknown.eventKey()) : null,
                     "",
                     null,
                     lane);
@@ -49,8 +49,8 @@ public record MessageKeys(
                 lane);
     }
 
-    private static @Nullable EventInstance first(Reading reading) {
-        return reading instanceof Reading.Events events ? events.events().get(0) : null;
+    private static @Nullable EventInstance first(ReadResult reading) {
+        return reading instanceof ReadResult.Events events ? events.events().get(0) : null;
     }
 
     private static String orderKey(EventInstance event, String order) {
@@ -81,7 +81,7 @@ public record MessageKeys(
      * @param by {@code policy.deduplication.key}
      * @return null when the message has none: the value is absent, null or blank, or can't be read
      */
-    public static @Nullable String dedupKey(Reading reading, String by, Map<String, String> attributes) {
+    public static @Nullable String dedupKey(ReadResult reading, String by, Map<String, String> attributes) {
         EventInstance event = first(reading);
         boolean attribute = by.startsWith("attribute:"); // applies across all events of the channel
         String value = attribute ? attributes.get(nameIn(by)) : event == null ? null : dedupKey(event, by);

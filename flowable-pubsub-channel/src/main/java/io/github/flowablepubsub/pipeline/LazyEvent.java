@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;

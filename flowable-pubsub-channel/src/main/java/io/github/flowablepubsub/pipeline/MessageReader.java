@@ -1,7 +1,12 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
-import com.google.common.collect.ForwardingMap;
+import com.google.common.collect.MapMaker;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ClaimCheck;
+import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.Decoder;
@@ -40,23 +45,25 @@ import org.jspecify.annotations.Nullable;
  * file names.
  */
 @Internal
-public record MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
+public final class MessageReader {
 
     /** The attribute in which the client library passes the delivery attempt. Publishers can't set this name. */
     private static final String DELIVERY_ATTEMPT = "googclient_deliveryattempt";
 
-    /** Marks the attributes of a message whose body a claim check has already fetched. */
-    private static final class Fetched extends ForwardingMap<String, String> {
-        private final Map<String, String> attributes;
+    private final EventDefinitions definitions;
+    private final DelegateExpressions beans;
 
-        Fetched(Map<String, String> attributes) {
-            this.attributes = attributes;
-        }
+    /** By the identity of the model, so that a redeployed channel warns anew. */
+    private final Map<PubSubInboundChannelModel, ChannelWarnings> warnings =
+            new MapMaker().weakKeys().makeMap();
 
-        @Override
-        protected Map<String, String> delegate() {
-            return attributes;
-        }
+    public MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
+        this.definitions = definitions;
+        this.beans = beans;
+    }
+
+    private ChannelWarnings warningsOf(RegisteredChannel channel) {
+        return warnings.computeIfAbsent(channel.model(), any -> new ChannelWarnings());
     }
 
     /** Invalidates the cached event definitions, so that later reads use those that are deployed now. */
@@ -70,7 +77,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
      * @throws RuntimeException if the database failed, which says nothing about the message. {@link OutOfMemoryError}
      *     and {@link LinkageError} are thrown for the same reason, even if a bean has wrapped them
      */
-    public Reading read(RegisteredChannel channel, Incoming message) {
+    public ReadResult read(RegisteredChannel channel, Incoming message) {
         return read(channel, message, eventKey -> {});
     }
 
@@ -79,22 +86,23 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
      *
      * @param retained gets the event key as soon as the filter has passed the message; not called without a filter
      */
-    public Reading read(RegisteredChannel channel, Incoming message, Consumer<String> retained) {
-        return readSafely(channel, message, retained);
+    public ReadResult read(RegisteredChannel channel, Incoming message, Consumer<String> retained) {
+        return readSafely(channel, message, false, retained);
     }
 
     /** Reads a message that has passed the channel's filter before, without asking the filter again. */
-    public Reading readUnfiltered(RegisteredChannel channel, Incoming message) {
-        return readSafely(channel, message, null);
+    public ReadResult readUnfiltered(RegisteredChannel channel, Incoming message) {
+        return readSafely(channel, message, false, null);
     }
 
     @SuppressWarnings("unchecked") // the pipeline's beans take Object: the parsed body in the channel's format
-    private Reading readSafely(RegisteredChannel channel, Incoming message, @Nullable Consumer<String> retained) {
+    private ReadResult readSafely(
+            RegisteredChannel channel, Incoming message, boolean fetched, @Nullable Consumer<String> retained) {
         try {
             if (channel.config().pipelineDelegateExpression() == null
                     && channel.pipeline() instanceof DefaultInboundEventProcessingPipeline<?> pipeline) {
                 return readInSteps(
-                        (DefaultInboundEventProcessingPipeline<Object>) pipeline, channel, message, retained);
+                        (DefaultInboundEventProcessingPipeline<Object>) pipeline, channel, message, fetched, retained);
             }
             return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), channel, message, null);
         } catch (RuntimeException | StackOverflowError e) {
@@ -107,15 +115,16 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
      * Runs the pipeline's steps one by one. Its own {@code run} would query the database for each message, and read
      * invalid numbers as 0.
      */
-    private Reading readInSteps(
+    private ReadResult readInSteps(
             DefaultInboundEventProcessingPipeline<Object> pipeline,
             RegisteredChannel channel,
             Incoming message,
+            boolean fetched,
             @Nullable Consumer<String> retained) {
         ChannelConfig config = channel.config();
         LazyEvent event = new LazyEvent(message);
         Body body = config.deserializerDelegateExpression() == null
-                ? open(pipeline, channel, message)
+                ? open(pipeline, channel, message, fetched)
                 : Body.deserialized(pipeline.deserialize(event.getBody()));
         FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
         Detection detection = new Detection(config, pipeline, info, body);
@@ -126,7 +135,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
             InboundEventFilter<Object> filter =
                     beans.find(config.key(), config.eventFilterDelegateExpression(), InboundEventFilter.class);
             if (!filter.retain(key, info)) {
-                return new Reading.Filtered();
+                return new ReadResult.Filtered();
             }
             retained.accept(key);
         }
@@ -134,42 +143,36 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         EventDefinitions.Known definition = definitions.find(key, tenantId);
         if (definition == null) {
             body.validate();
-            return new Reading.UnknownEvent(key);
+            return new ReadResult.UnknownEvent(key);
         }
         PayloadReader fields = readFields(detection, message, definition, tenantId);
         JsonVariables.requireExact(fields.payload(), beans.registry());
-        String hint = diagnose(fields, config, message);
+        String hint = diagnose(fields, config, fetched);
         if (hint != null) {
-            channel.model().warnings.missingFields(channel, definition, message.messageId(), hint);
+            warningsOf(channel).missingFields(channel, definition, message.messageId(), hint);
         }
         EventInstance instance = new EventInstanceImpl(definition.model().getKey(), fields.payload(), tenantId);
-        Reading reading = events(pipeline.transform(instance), channel, message, hint);
-        if (reading instanceof Reading.Events read) {
-            channel.model()
-                    .warnings
-                    .checkOptions(channel, definition, read.events().get(0));
+        ReadResult reading = events(pipeline.transform(instance), channel, message, hint);
+        if (reading instanceof ReadResult.Events read) {
+            warningsOf(channel).checkOptions(channel, definition, read.events().get(0));
         }
         return reading;
     }
 
     private static Body open(
-            DefaultInboundEventProcessingPipeline<Object> pipeline, RegisteredChannel channel, Incoming message) {
-        Decoder decoder = channel.model().decoder;
-        if (decoder == null) {
-            decoder = switch (channel.config().deserializerType()) {
-                case "xml" -> Decoder.xml();
-                case "raw" -> Decoder.raw();
-                default -> Decoder.json(pipeline::deserialize);
-            };
-            channel.model().decoder = decoder;
-        }
-        Limits limits = channel.config().consumer().limits().forReading();
+            DefaultInboundEventProcessingPipeline<Object> pipeline,
+            RegisteredChannel channel,
+            Incoming message,
+            boolean fetched) {
+        Decoder decoder = channel.model().decoder(() -> switch (channel.config().deserializerType()) {
+            case "xml" -> Decoder.xml();
+            case "raw" -> Decoder.raw();
+            default -> Decoder.json(pipeline::deserialize);
+        });
+        Limits limits = channel.config().readingLimits();
         // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much
         // it fetches.
-        return decoder.open(
-                message.body(),
-                message.attributes(),
-                message.attributes() instanceof Fetched ? limits.withAnyTokens() : limits);
+        return decoder.open(message.body(), message.attributes(), fetched ? limits.withAnyTokens() : limits);
     }
 
     /**
@@ -210,7 +213,7 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
                 || (byType != null && byType.containsKey(PubSubInboundChannelModel.TYPE));
     }
 
-    private static @Nullable String diagnose(PayloadReader fields, ChannelConfig config, Incoming message) {
+    private static @Nullable String diagnose(PayloadReader fields, ChannelConfig config, boolean fetched) {
         // A transformer with the full payload may fill the fields, for example by splitting an array.
         boolean transformed = config.eventTransformerDelegateExpression() != null
                 && fields.payload().stream()
@@ -218,17 +221,17 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
         if (transformed || config.payloadExtractorDelegateExpression() != null) {
             return null;
         }
-        boolean reference = config.claimCheckDelegateExpression() != null && !(message.attributes() instanceof Fetched);
+        boolean reference = config.claimCheckDelegateExpression() != null && !fetched;
         return fields.diagnose(
                 field -> !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter()));
     }
 
-    private Reading events(
+    private ReadResult events(
             Collection<EventRegistryEvent> events, RegisteredChannel channel, Incoming message, @Nullable String hint) {
         if (events.isEmpty()) {
-            return new Reading.Filtered();
+            return new ReadResult.Filtered();
         }
-        return new Reading.Events(
+        return new ReadResult.Events(
                 events.stream()
                         .map(event -> withMetadata((EventInstance) event.getEventObject(), channel.config(), message))
                         .toList(),
@@ -286,25 +289,23 @@ public record MessageReader(EventDefinitions definitions, DelegateExpressions be
     }
 
     /**
-     * Returns the message with the body that its channel's {@link ClaimCheck} fetches; unchanged if the channel has
-     * none.
+     * Reads a message that has passed the filter, with the body that it refers to if its channel has a {@link ClaimCheck}.
      *
-     * @throws FlowableException if the body can't be fetched
+     * @throws FlowableException if the body can't be fetched now
      */
-    public Incoming withBody(RegisteredChannel channel, Incoming message) {
+    public ReadResult readWithBody(RegisteredChannel channel, Incoming message) {
         String expression = channel.config().claimCheckDelegateExpression();
-        if (expression == null) {
-            return message;
-        }
+        return expression == null
+                ? readUnfiltered(channel, message)
+                : readSafely(channel, fetch(channel, expression, message), true, null);
+    }
+
+    private Incoming fetch(RegisteredChannel channel, String claimCheck, Incoming message) {
         try {
-            byte[] body = beans.find(channel.id().key(), expression, ClaimCheck.class)
+            byte[] body = beans.find(channel.id().key(), claimCheck, ClaimCheck.class)
                     .fetch(message.body(), message.attributes());
             return new Incoming(
-                    body,
-                    new Fetched(message.attributes()),
-                    message.messageId(),
-                    message.orderingKey(),
-                    message.publishedAt());
+                    body, message.attributes(), message.messageId(), message.orderingKey(), message.publishedAt());
         } catch (IOException | RuntimeException e) {
             throw new FlowableException(
                     "The body that message " + message.messageId() + " of channel " + channel.id()

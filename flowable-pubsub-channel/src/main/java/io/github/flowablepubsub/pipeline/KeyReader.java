@@ -1,10 +1,7 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
-import io.github.flowablepubsub.channel.MessageKeys;
-import io.github.flowablepubsub.channel.MessageReader;
-import io.github.flowablepubsub.channel.Reading;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -38,7 +35,7 @@ public final class KeyReader {
      *
      * @param headers the header fields that count for deduplication
      */
-    public record Result(Reading reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
+    public record Result(ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
 
         /** The row for a message with these keys. */
         public NewMessage row(
@@ -71,24 +68,25 @@ public final class KeyReader {
 
     /** Reads the message; its Pub/Sub ordering key is empty if it has none. */
     public Result read(RegisteredChannel channel, Incoming message, String orderingKey) {
-        Reading reading;
+        ReadResult reading;
         if (filtered) {
-            reading = new Reading.Filtered();
+            reading = new ReadResult.Filtered();
         } else if (retainedAs != null) {
             reading = reader.readUnfiltered(channel, message);
         } else {
             reading = reader.read(channel, message, eventKey -> retainedAs = Keys.indexed(eventKey));
         }
-        filtered = reading instanceof Reading.Filtered;
+        filtered = reading instanceof ReadResult.Filtered;
         return result(channel, message, orderingKey, reading);
     }
 
     /** The keys that need no reading of the body. */
     public Result unread(RegisteredChannel channel, Incoming message, String orderingKey) {
-        return result(channel, message, orderingKey, filtered ? new Reading.Filtered() : new Reading.Unreadable(""));
+        return result(
+                channel, message, orderingKey, filtered ? new ReadResult.Filtered() : new ReadResult.Unreadable(""));
     }
 
-    private Result result(RegisteredChannel channel, Incoming message, String orderingKey, Reading reading) {
+    private Result result(RegisteredChannel channel, Incoming message, String orderingKey, ReadResult reading) {
         ChannelPolicy policy = channel.config().policy();
         MessageKeys keys = MessageKeys.of(reading, message.messageId(), policy.order(), orderingKey);
         if (keys.eventKey() == null) {
@@ -99,8 +97,8 @@ public final class KeyReader {
     }
 
     /** Attributes that the event definition asks for. Others, such as a trace context, differ each time; so does metadata. */
-    private static String headers(RegisteredChannel channel, Reading reading) {
-        return !(reading instanceof Reading.Events read)
+    private static String headers(RegisteredChannel channel, ReadResult reading) {
+        return !(reading instanceof ReadResult.Events read)
                 ? ""
                 : read.events().stream()
                         .flatMap(event -> event.getPayloadInstances().stream())

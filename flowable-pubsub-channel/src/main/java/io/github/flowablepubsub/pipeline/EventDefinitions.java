@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
 import java.util.List;

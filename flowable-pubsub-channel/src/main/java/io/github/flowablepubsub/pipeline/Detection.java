@@ -1,6 +1,7 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.KeyDetection;
 import io.github.flowablepubsub.channel.ChannelConfig.TenantDetection;
 import io.github.flowablepubsub.inbox.Keys;
@@ -44,7 +45,7 @@ record Detection(
             return null;
         }
         if (config.deserializerDelegateExpression() == null) {
-            Location location = location(detection, isXml());
+            Location location = detection.location(isXml());
             if (detection.fixedValue() != null) {
                 return detection.fixedValue();
             } else if (location != null) {
@@ -54,14 +55,6 @@ record Detection(
         return pipeline.detectEventDefinitionKey(message);
     }
 
-    static @Nullable Location location(KeyDetection detection, boolean xml) {
-        if (!xml && detection.jsonField() != null) {
-            return new Location("", detection.jsonField());
-        }
-        String path = xml ? detection.xmlXPathExpression() : detection.jsonPointerExpression();
-        return path == null ? null : Location.at(path);
-    }
-
     private String keySources() {
         List<String> sources = new ArrayList<>();
         if (config.eventKeyAttribute() != null) {
@@ -69,7 +62,7 @@ record Detection(
         }
         KeyDetection detection = config.channelEventKeyDetection();
         if (detection != null) {
-            Location location = location(detection, isXml());
+            Location location = detection.location(isXml());
             sources.add("channelEventKeyDetection"
                     + (location == null
                             ? ""

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.reading.UnreadableException;
@@ -17,7 +17,7 @@ final class ReadFailures {
     private ReadFailures() {}
 
     /** Describes the failure, or throws it if the JVM, the class path or the database caused it. */
-    static Reading.Unreadable unreadable(Throwable failure) {
+    static ReadResult.Unreadable unreadable(Throwable failure) {
         List<Throwable> causes = Causes.chain(failure);
         String summary = "Reading failed with " + failure.getClass().getSimpleName()
                 + "; check the message against the channel's beans";
@@ -39,7 +39,7 @@ final class ReadFailures {
                 .limit(MAX_CAUSES_SHOWN)
                 .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
                 .collect(Collectors.joining(", caused by "));
-        return new Reading.Unreadable(Texts.storable(summary, MAX_TEXT)
+        return new ReadResult.Unreadable(Texts.storable(summary, MAX_TEXT)
                 + Reason.MESSAGES
                 + (details.isEmpty() ? "none" : Texts.storable(details, MAX_TEXT)));
     }

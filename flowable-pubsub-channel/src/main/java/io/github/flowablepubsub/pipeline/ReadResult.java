@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
 import java.util.List;
@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of reading a message through its channel's inbound pipeline. */
 @Internal
-public sealed interface Reading {
+public sealed interface ReadResult {
 
     /**
      * The message was read into one or more events.
      *
      * @param hint why fields are missing and how to fix that, without values; null when there is nothing to report
      */
-    record Events(List<EventInstance> events, @Nullable String hint) implements Reading {
+    record Events(List<EventInstance> events, @Nullable String hint) implements ReadResult {
         /** Creates a result without a hint about missing fields. */
         public Events(List<EventInstance> events) {
             this(events, null);
@@ -22,10 +22,10 @@ public sealed interface Reading {
     }
 
     /** The channel's filter dropped the message. */
-    record Filtered() implements Reading {}
+    record Filtered() implements ReadResult {}
 
     /** The message's event has no deployed definition yet. */
-    record UnknownEvent(String eventKey) implements Reading {}
+    record UnknownEvent(String eventKey) implements ReadResult {}
 
     /**
      * The message's body or event key can't be read.
@@ -33,5 +33,5 @@ public sealed interface Reading {
      * @param error cause and fix without values, then {@code Reason.MESSAGES}, then exception texts that may quote the
      *     body
      */
-    record Unreadable(String error) implements Reading {}
+    record Unreadable(String error) implements ReadResult {}
 }

@@ -1,5 +1,8 @@
-package io.github.flowablepubsub.channel;
+package io.github.flowablepubsub.pipeline;
 
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.MappingSettings;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.support.LogLimit;
 import java.util.ArrayList;
 import java.util.List;
