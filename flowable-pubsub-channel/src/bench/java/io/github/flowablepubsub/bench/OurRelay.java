@@ -1,15 +1,15 @@
 package io.github.flowablepubsub.bench;
 
+import io.github.flowablepubsub.capacity.Concurrency;
+import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.delivery.Concurrency;
 import io.github.flowablepubsub.delivery.FailureClassifier;
-import io.github.flowablepubsub.delivery.NodeCapacity;
-import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.relay.Relay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.github.flowablepubsub.bench;
 
 import static org.awaitility.Awaitility.await;
 
-import io.github.flowablepubsub.delivery.Relay;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.store.MessageStore;
 import java.sql.Connection;
 import java.sql.SQLException;

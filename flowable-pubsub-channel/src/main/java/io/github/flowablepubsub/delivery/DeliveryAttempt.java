@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
@@ -32,13 +34,14 @@ import org.jspecify.annotations.Nullable;
  * One try to deliver a message. Within a transaction, and under the lock of the message's lane, it triggers the receivers and writes what
  * becomes of the row. It remembers how far it came: when the transaction fails, that says what the failure means.
  */
-final class DeliveryAttempt {
+@Internal
+public final class DeliveryAttempt {
 
     /** Tries without a pause, the first included, of a message that loses the race for its receiver. */
     static final int MAX_TRIES = 3;
 
     private final Correlator correlator;
-    private final FailureJudge judge;
+    private final CompositeFailureClassifier judge;
     private final RegisteredChannel channel;
     private final long start = System.nanoTime();
     private final BodyReservation memory;
@@ -57,7 +60,7 @@ final class DeliveryAttempt {
     private @Nullable String failedAt;
 
     /** What all attempts of a node work with. */
-    record Shared(Correlator correlator, FailureJudge judge, RunningDeliveries deliveries) {}
+    public record Shared(Correlator correlator, CompositeFailureClassifier judge, RunningDeliveries deliveries) {}
 
     DeliveryAttempt(Shared shared, RegisteredChannel channel, BodyReservation memory) {
         this.correlator = shared.correlator();

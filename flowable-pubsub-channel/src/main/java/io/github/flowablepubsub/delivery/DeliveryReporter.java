@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -18,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports what was committed, and what was nacked: to the log, to listeners and as metrics. Never the payload. Thread safe. */
-final class DeliveryReporter {
+@Internal
+public final class DeliveryReporter {
 
-    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+    private static final Logger log = LoggerFactory.getLogger(DeliveryReporter.class);
 
     /** Lines a minute for one kind of event: thousands of messages may wait or fail at once. */
     private static final int LINES = 20;
@@ -37,7 +39,7 @@ final class DeliveryReporter {
 
     private final LogLimit<ChannelId> firstDelivery = LogLimit.once();
 
-    DeliveryReporter(EventPublisher events) {
+    public DeliveryReporter(EventPublisher events) {
         this.events = events;
     }
 
@@ -97,7 +99,7 @@ final class DeliveryReporter {
     }
 
     /** Logs how many events had no line of their own; call it about once a minute. */
-    void summarize() {
+    public void summarize() {
         warnings.reset()
                 .forEach((warning, omitted) -> log.warn(
                         "{} more messages of channel {} {} as {}; the console lists them, and each is logged at DEBUG",

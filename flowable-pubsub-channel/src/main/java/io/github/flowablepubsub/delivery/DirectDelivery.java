@@ -2,6 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.LostRaceException;

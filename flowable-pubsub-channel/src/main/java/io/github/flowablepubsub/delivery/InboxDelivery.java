@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Delivers the oldest open message of a lane. One transaction locks the lane, reads the message, triggers its receivers and
  * writes what becomes of the row. A failure rolls all of it back, and a second transaction records it. Thread safe.
  */
-final class InboxDelivery {
+@Internal
+public final class InboxDelivery {
 
     private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(250);
 
@@ -48,7 +50,7 @@ final class InboxDelivery {
 
     private final MemoryWaits memoryWaits;
 
-    InboxDelivery(
+    public InboxDelivery(
             InboxTransactions transactions,
             ChannelRegistry channels,
             DeliveryAttempt.Shared attempts,
@@ -67,7 +69,7 @@ final class InboxDelivery {
     }
 
     /** What a visit to a lane came to. */
-    enum Visit {
+    public enum Visit {
         /** The lane has no open message. */
         EMPTY,
         /** Its message is locked, not due, or waits for memory. */
@@ -81,7 +83,7 @@ final class InboxDelivery {
      *
      * @param after zero for at once, null for when it is offered again
      */
-    record Next(@Nullable Duration after, Visit visit) {
+    public record Next(@Nullable Duration after, Visit visit) {
 
         static final Next IDLE = new Next(null, Visit.UNCHANGED);
         static final Next EMPTY = new Next(null, Visit.EMPTY);
@@ -91,7 +93,7 @@ final class InboxDelivery {
             return more ? AGAIN : IDLE;
         }
 
-        static Next in(Duration delay) {
+        public static Next in(Duration delay) {
             Duration atLeast = delay.compareTo(Duration.ZERO) > 0 ? delay : Duration.ofMillis(1);
             return new Next(atLeast.compareTo(LONGEST_PAUSE) < 0 ? atLeast : LONGEST_PAUSE, Visit.UNCHANGED);
         }
@@ -127,7 +129,7 @@ final class InboxDelivery {
      * @return when to visit this lane again
      * @throws RuntimeException when the database failed; nothing is changed then
      */
-    Next deliver(Lane lane) {
+    public Next deliver(Lane lane) {
         Progress progress = new Progress(memoryWaits.claim(lane));
         boolean waitsForMemory = false;
         Next next;

@@ -42,7 +42,7 @@ public final class LaneOrder {
         this.policy = policy;
     }
 
-    static boolean holdsBackAcrossEvents(ChannelPolicy policy) {
+    public static boolean holdsBackAcrossEvents(ChannelPolicy policy) {
         return isStrict(policy) || waitsForParked(policy);
     }
 

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,7 +11,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /** The lanes that wait for memory. They hold no worker or connection, and are offered again when their memory is granted. Thread safe. */
-final class MemoryWaits {
+@Internal
+public final class MemoryWaits {
 
     /** Granted memory is taken back after this time if the lane gets no worker, as when the steps of its channel hang. */
     private static final Duration UNCLAIMED = Duration.ofSeconds(10);
@@ -19,7 +22,7 @@ final class MemoryWaits {
     private final Map<Lane, BodyReservation> waiting = new HashMap<>();
     private final Map<Lane, Long> grantedSince = new HashMap<>();
 
-    MemoryWaits(MessageMemory memory, Consumer<Lane> onGrant) {
+    public MemoryWaits(MessageMemory memory, Consumer<Lane> onGrant) {
         this.memory = memory;
         this.onGrant = onGrant;
     }
@@ -35,12 +38,12 @@ final class MemoryWaits {
         waiting.put(lane, reservation);
     }
 
-    synchronized boolean contains(Lane lane) {
+    public synchronized boolean contains(Lane lane) {
         return waiting.containsKey(lane);
     }
 
     /** Call it several times a second. The lane stays in the queue, and requests memory again when it gets a worker. */
-    synchronized void releaseUnclaimed() {
+    public synchronized void releaseUnclaimed() {
         long now = System.nanoTime();
         for (Lane lane : List.copyOf(waiting.keySet())) {
             if (Objects.requireNonNull(waiting.get(lane)).isGranted()
@@ -50,7 +53,7 @@ final class MemoryWaits {
         }
     }
 
-    synchronized void releaseAll() {
+    public synchronized void releaseAll() {
         List.copyOf(waiting.keySet()).forEach(lane -> claim(lane).close());
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Gives a row the keys that its message has with today's channel and event files: one that was stored without keys, or that an
  * operator retries. So it is ordered and deduplicated like any other. Runs under the lock of the row's present lane.
  */
-record Rekeying(MessageReader reader, MessageStore store) {
+@Internal
+public record Rekeying(MessageReader reader, MessageStore store) {
 
     sealed interface Result {}
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** The registry of the deliveries that run on this node. It counts blocked ones, marks long ones, reports stuck ones, and times them out. Thread safe. */
 @Internal
 public final class RunningDeliveries {
-    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+    private static final Logger log = LoggerFactory.getLogger(RunningDeliveries.class);
 
     /**
      * A delivery counts as blocked after so many times the time that claiming its message took. A busy processor or a slow database slows
@@ -59,14 +59,14 @@ public final class RunningDeliveries {
     }
 
     /** Counts those of these threads that wait for something else than the processor or the database. */
-    int blocked(Set<Thread> threads) {
+    public int blocked(Set<Thread> threads) {
         return (int) all.stream()
                 .filter(running -> threads.contains(running.thread) && running.exceeds(running.blockedAfter))
                 .count();
     }
 
     /** Call it several times a second; it needs no database. */
-    void watch() {
+    public void watch() {
         for (Running running : all) {
             if (!running.stuck && running.exceeds(stuckAfter)) {
                 running.reportStuck();

@@ -1,6 +1,5 @@
 /**
- * Takes stored messages one at a time for each key, has them correlated, and writes what becomes of them in the same transaction.
- * Reopens waiting messages as soon as a receiver appears.
+ * Delivers one message: locks its lane, has it correlated, and writes what becomes of its row in the same transaction.
  */
 @NullMarked
 package io.github.flowablepubsub.delivery;

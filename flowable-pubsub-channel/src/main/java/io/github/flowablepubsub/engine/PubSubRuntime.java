@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.capacity.Concurrency;
+import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
@@ -10,10 +12,7 @@ import io.github.flowablepubsub.correlation.BypassedExtensions;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
-import io.github.flowablepubsub.delivery.Concurrency;
-import io.github.flowablepubsub.delivery.FailureJudge;
-import io.github.flowablepubsub.delivery.NodeCapacity;
-import io.github.flowablepubsub.delivery.Relay;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.events.EventPublisher;
@@ -33,6 +32,7 @@ import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
+import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -168,7 +168,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 pauses,
                 capacity));
         channels.addListener(consumers);
-        FailureJudge judge = new FailureJudge(settings.failureClassifier);
+        CompositeFailureClassifier judge = new CompositeFailureClassifier(settings.failureClassifier);
         this.inbox = new PubSubInboxService(
                 transactions,
                 channels,

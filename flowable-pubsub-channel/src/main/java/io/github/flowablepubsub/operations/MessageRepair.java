@@ -7,7 +7,7 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.NotReceivingException;
-import io.github.flowablepubsub.delivery.FailureJudge;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ErrorText;
@@ -53,7 +53,7 @@ public record MessageRepair(
         ChannelRegistry channels,
         Correlator correlator,
         EventPublisher events,
-        FailureJudge judge,
+        CompositeFailureClassifier judge,
         Consumer<Lane> relay) {
 
     /** How long a single change waits for messages of the same key that are in work. */

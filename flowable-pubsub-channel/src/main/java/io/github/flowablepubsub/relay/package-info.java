@@ -1,4 +1,7 @@
-/** Deprecated types that keep older applications compiling. The implementation is in {@code delivery}. */
+/**
+ * Chooses the next lane to deliver from: the worker threads, their queue, and the sweep of the table. It also has
+ * deprecated types that keep older applications compiling.
+ */
 @NullMarked
 package io.github.flowablepubsub.relay;
 

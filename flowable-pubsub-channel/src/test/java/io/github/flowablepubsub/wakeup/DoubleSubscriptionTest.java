@@ -3,6 +3,7 @@ package io.github.flowablepubsub.wakeup;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static io.github.flowablepubsub.lab.Models.flow;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxEvent;

@@ -1,6 +1,7 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.wakeup;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * Opens waiting rows when a subscription was committed or a receiver was activated, on a thread of its own. If the database is away or
  * the node dies, {@link MissedWakeUps} does it later.
  */
-final class WakeUps {
+@Internal
+public final class WakeUps {
 
     private static final Logger log = LoggerFactory.getLogger(WakeUps.class);
 
@@ -47,7 +49,7 @@ final class WakeUps {
      * @param relay delivers from these lanes, on other threads
      * @param doubles looks at each new subscription after its messages were woken
      */
-    WakeUps(InboxTransactions transactions, Consumer<Collection<Lane>> relay, DoubleSubscriptions doubles) {
+    public WakeUps(InboxTransactions transactions, Consumer<Collection<Lane>> relay, DoubleSubscriptions doubles) {
         this.transactions = transactions;
         this.relay = relay;
         this.receivers = new BpmnMessageReceivers(transactions);
@@ -55,14 +57,14 @@ final class WakeUps {
     }
 
     /** Hears of what was committed, see {@link SubscriptionListener}. */
-    void committed(Change change) {
+    public void committed(Change change) {
         if (!changes.offer(change)) {
             log.debug("More than {} new or activated subscriptions wait to be looked at; the sweep does it", CAPACITY);
         }
     }
 
     /** Runs until interrupted. */
-    void run() {
+    public void run() {
         while (!Thread.currentThread().isInterrupted()) {
             try {
                 List<Change> batch = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.capacity;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -42,7 +42,7 @@ public final class NodeCapacity {
                 new MessageMemory(messageMemory / 4, () -> channels.all().size());
     }
 
-    Concurrency concurrency() {
+    public Concurrency concurrency() {
         return concurrency;
     }
 
@@ -70,7 +70,7 @@ public final class NodeCapacity {
     }
 
     /** Returns whether a channel may have one more relay worker, given the channels of the busy ones. */
-    boolean admitsWorker(ChannelId channel, Multiset<ChannelId> busy) {
+    public boolean admitsWorker(ChannelId channel, Multiset<ChannelId> busy) {
         return admits(channel, busy, concurrency.maxWorkers());
     }
 
@@ -92,7 +92,7 @@ public final class NodeCapacity {
     }
 
     /** Waits until a delivery of this channel may take a connection. The caller must {@link #releaseConnection}. */
-    void acquireConnection(ChannelId channel) throws InterruptedException {
+    public void acquireConnection(ChannelId channel) throws InterruptedException {
         Request request = new Request(channel, Thread.currentThread(), new CountDownLatch(1));
         synchronized (this) {
             waiting.add(request);
@@ -106,13 +106,13 @@ public final class NodeCapacity {
         }
     }
 
-    synchronized void releaseConnection(ChannelId channel) {
+    public synchronized void releaseConnection(ChannelId channel) {
         connections.remove(channel);
         grantConnections();
     }
 
     /** Counts those of these threads that wait for a connection. */
-    synchronized int waitingForConnection(Set<Thread> threads) {
+    public synchronized int waitingForConnection(Set<Thread> threads) {
         return (int) waiting.stream()
                 .filter(request -> threads.contains(request.thread()))
                 .count();

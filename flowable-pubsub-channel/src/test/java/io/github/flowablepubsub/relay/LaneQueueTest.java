@@ -1,8 +1,9 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.delivery.InboxDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;

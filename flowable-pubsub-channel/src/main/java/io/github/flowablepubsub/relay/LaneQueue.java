@@ -1,10 +1,11 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
+import io.github.flowablepubsub.delivery.InboxDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.relay.ReadyLanes.Priority;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,9 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.wakeup;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.LaneOrder;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.EngineMapper.MatchKey;
 import io.github.flowablepubsub.store.InboxMapper;
@@ -13,20 +16,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens waiting messages that nobody wakes: a node died between a subscription and its wake-up, or somebody changed rows by SQL.
  * About once a minute it begins to go through what waits, a page at each sweep. Confined to the sweeping thread.
  */
-final class MissedWakeUps {
+@Internal
+public final class MissedWakeUps {
 
     /** Waiting rows that one step looks at. */
     static final int PAGE = 5000;
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
-    private final LaneQueue lanes;
+    private final Consumer<Lane> relay;
 
     /** The last row that was looked at, of those that wait for this reason; 0 at the beginning of the walk. */
     private final Map<Reason, Long> walks = new EnumMap<>(
@@ -35,10 +40,10 @@ final class MissedWakeUps {
     private final BpmnMessageReceivers messages;
     private @Nullable Instant lastDeployment;
 
-    MissedWakeUps(InboxTransactions transactions, ChannelRegistry channels, LaneQueue lanes) {
+    public MissedWakeUps(InboxTransactions transactions, ChannelRegistry channels, Consumer<Lane> relay) {
         this.transactions = transactions;
         this.channels = channels;
-        this.lanes = lanes;
+        this.relay = relay;
         this.messages = new BpmnMessageReceivers(transactions);
     }
 
@@ -47,7 +52,7 @@ final class MissedWakeUps {
      *
      * @param begin false to go on only with what has begun and is not through
      */
-    void step(boolean begin) {
+    public void step(boolean begin) {
         boolean defined = begin && hasNewDefinitions();
         walks.forEach((reason, after) -> {
             if ((begin && (defined || reason != Reason.NO_EVENT_DEFINITION)) || after > 0) {
@@ -97,7 +102,7 @@ final class MissedWakeUps {
                     .filter(channel ->
                             LaneOrder.holdsBackAcrossEvents(channel.config().policy()))
                     .isPresent()) {
-                lanes.offer(row.lane(), ReadyLanes.Priority.BACKLOG);
+                relay.accept(row.lane());
             } else {
                 free.add(row);
             }
@@ -109,7 +114,7 @@ final class MissedWakeUps {
         if (!rows.isEmpty()) {
             List<Long> ids = rows.stream().map(WaitingRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
-            rows.forEach(row -> lanes.offer(row.lane(), ReadyLanes.Priority.BACKLOG));
+            rows.forEach(row -> relay.accept(row.lane()));
         }
     }
 

@@ -1,10 +1,20 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
+import io.github.flowablepubsub.delivery.DeliveryAttempt;
+import io.github.flowablepubsub.delivery.DeliveryReporter;
+import io.github.flowablepubsub.delivery.DirectDelivery;
+import io.github.flowablepubsub.delivery.FailureClassifier;
+import io.github.flowablepubsub.delivery.InboxDelivery;
+import io.github.flowablepubsub.delivery.MemoryWaits;
+import io.github.flowablepubsub.delivery.Rekeying;
+import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
@@ -13,6 +23,9 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.Threads;
+import io.github.flowablepubsub.wakeup.DoubleSubscriptions;
+import io.github.flowablepubsub.wakeup.MissedWakeUps;
+import io.github.flowablepubsub.wakeup.WakeUps;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -97,12 +110,12 @@ public final class Relay {
         this.channels = channels;
         this.refreshChannels = refreshChannels;
         this.reporter = new DeliveryReporter(events);
-        var attempts = new DeliveryAttempt.Shared(correlator, new FailureJudge(failures), deliveries);
+        var attempts = new DeliveryAttempt.Shared(correlator, new CompositeFailureClassifier(failures), deliveries);
         this.delivery = new InboxDelivery(
                 transactions, channels, attempts, reporter, new Rekeying(reader, store), memoryWaits, queue::offer);
         this.direct = new DirectDelivery(transactions, channels, store, attempts, reporter, capacity);
         this.sweep = new Sweep(transactions, queue, memoryWaits);
-        this.missed = new MissedWakeUps(transactions, channels, queue);
+        this.missed = new MissedWakeUps(transactions, channels, lane -> queue.offer(lane, ReadyLanes.Priority.BACKLOG));
         this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
     }
 

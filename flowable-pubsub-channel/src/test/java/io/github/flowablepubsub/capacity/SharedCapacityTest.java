@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.capacity;
 
 import static io.github.flowablepubsub.lab.BillingLab.DIRECT;
 import static io.github.flowablepubsub.lab.BillingLab.soon;

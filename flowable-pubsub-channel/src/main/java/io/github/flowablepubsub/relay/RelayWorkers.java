@@ -1,5 +1,9 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
+import io.github.flowablepubsub.capacity.Concurrency;
+import io.github.flowablepubsub.capacity.NodeCapacity;
+import io.github.flowablepubsub.delivery.InboxDelivery;
+import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Texts;

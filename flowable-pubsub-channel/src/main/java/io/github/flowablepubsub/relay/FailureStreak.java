@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import io.github.flowablepubsub.store.DatabaseFailures;
 import java.time.Duration;

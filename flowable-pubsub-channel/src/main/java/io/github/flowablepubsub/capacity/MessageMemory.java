@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.capacity;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;

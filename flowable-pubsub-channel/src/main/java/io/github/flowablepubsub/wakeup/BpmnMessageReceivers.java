@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.wakeup;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;

@@ -1,6 +1,7 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.wakeup;
 
 import com.google.common.cache.CacheBuilder;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * Warns when a second subscription with the same event and correlation key was committed, which makes the next message
  * ambiguous, perhaps in months. Of two that commit at the same time the second one's look sees both. On one thread only.
  */
-final class DoubleSubscriptions {
+@Internal
+public final class DoubleSubscriptions {
 
     private static final Logger log = LoggerFactory.getLogger(DoubleSubscriptions.class);
 
@@ -45,7 +47,7 @@ final class DoubleSubscriptions {
             .<Group, Set<String>>build()
             .asMap();
 
-    DoubleSubscriptions(InboxTransactions transactions, ChannelRegistry channels, EventPublisher events) {
+    public DoubleSubscriptions(InboxTransactions transactions, ChannelRegistry channels, EventPublisher events) {
         this.transactions = transactions;
         this.channels = channels;
         this.events = events;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.capacity;
 
 import io.github.flowablepubsub.Internal;
 import java.util.OptionalInt;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public record Concurrency(int minWorkers, int maxWorkers, int connections) {
     public static final Concurrency NONE = new Concurrency(0, 0, 0);
 
-    private static final Logger log = LoggerFactory.getLogger(Relay.class);
+    private static final Logger log = LoggerFactory.getLogger(Concurrency.class);
     private static final int MOST_WORKERS = 256;
 
     /** The default of HikariCP, and of Flowable's own pool. */

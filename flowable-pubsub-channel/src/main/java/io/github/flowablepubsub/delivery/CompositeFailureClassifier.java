@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
  * safe.
  */
 @Internal
-public record FailureJudge(FailureClassifier classifier) {
+public record CompositeFailureClassifier(FailureClassifier classifier) {
 
-    private static final Logger log = LoggerFactory.getLogger(FailureJudge.class);
+    private static final Logger log = LoggerFactory.getLogger(CompositeFailureClassifier.class);
 
     public FailureKind kind(Throwable failure) {
         if (failure instanceof LostRaceException) {

@@ -9,16 +9,16 @@ import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.junit.jupiter.api.Test;
 
-class FailureJudgeTest {
+class CompositeFailureClassifierTest {
 
     private final Exception process = new IllegalStateException("of the process");
     private final Exception deadlock = new FlowableException("x", new SQLException("deadlock", "40P01"));
 
-    private final FailureJudge standard = new FailureJudge(FailureClassifier.standard());
+    private final CompositeFailureClassifier standard = new CompositeFailureClassifier(FailureClassifier.standard());
 
     @Test
     void theTableJudgesWhereTheAppHasNoOpinion() {
-        FailureJudge without = new FailureJudge(failure -> null);
+        CompositeFailureClassifier without = new CompositeFailureClassifier(failure -> null);
         assertThat(without.kind(process)).isEqualTo(FailureKind.PROCESS);
         assertThat(without.kind(deadlock)).isEqualTo(FailureKind.RACE);
         assertThat(standard.kind(new SQLException("gone", "08006"))).isEqualTo(FailureKind.INFRASTRUCTURE);
@@ -26,14 +26,14 @@ class FailureJudgeTest {
 
     @Test
     void theAppsOpinionCounts() {
-        FailureJudge own = new FailureJudge(failure -> FailureKind.INFRASTRUCTURE);
+        CompositeFailureClassifier own = new CompositeFailureClassifier(failure -> FailureKind.INFRASTRUCTURE);
         assertThat(own.kind(process)).isEqualTo(FailureKind.INFRASTRUCTURE);
         assertThat(own.isWorthAnotherTry(deadlock)).isFalse();
     }
 
     @Test
     void aClassifierThatFailsLeavesItToTheTable() {
-        FailureJudge broken = new FailureJudge(failure -> {
+        CompositeFailureClassifier broken = new CompositeFailureClassifier(failure -> {
             throw new StackOverflowError();
         });
         assertThat(broken.kind(deadlock)).isEqualTo(FailureKind.RACE);
@@ -42,7 +42,7 @@ class FailureJudgeTest {
     /** Nobody can redefine what the plugin itself says. */
     @Test
     void thePluginsOwnSignalsComeFirst() {
-        FailureJudge own = new FailureJudge(failure -> FailureKind.PROCESS);
+        CompositeFailureClassifier own = new CompositeFailureClassifier(failure -> FailureKind.PROCESS);
         assertThat(own.kind(new LostRaceException("gone"))).isEqualTo(FailureKind.RACE);
         assertThat(own.isWorthAnotherTry(new LostRaceException("gone"))).isTrue();
         assertThat(own.isWorthAnotherTry(new FlowableObjectNotFoundException("gone")))

@@ -1,12 +1,13 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
-import io.github.flowablepubsub.delivery.ReadyLanes.Priority;
+import io.github.flowablepubsub.delivery.MemoryWaits;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.relay.ReadyLanes.Priority;
 import io.github.flowablepubsub.store.InboxMapper.DueFrom;
 import io.github.flowablepubsub.store.InboxMapper.DueRow;
 import io.github.flowablepubsub.store.InboxTransactions;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.relay;
 
 import io.github.flowablepubsub.inbox.Lane;
 import java.util.EnumMap;

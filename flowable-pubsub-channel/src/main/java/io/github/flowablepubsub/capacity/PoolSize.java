@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.delivery;
+package io.github.flowablepubsub.capacity;
 
 import java.sql.SQLException;
 import java.util.List;
