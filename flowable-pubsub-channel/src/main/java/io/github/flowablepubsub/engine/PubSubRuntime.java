@@ -22,17 +22,19 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.instances.EngineInstanceQueries;
+import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
-import io.github.flowablepubsub.operations.InstanceMonitor;
 import io.github.flowablepubsub.operations.InstanceStatus;
+import io.github.flowablepubsub.operations.MessageEditor;
 import io.github.flowablepubsub.operations.MessageRepair;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.operations.Retention;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.retention.Retention;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -173,9 +175,9 @@ public final class PubSubRuntime implements EngineLifecycleListener {
                 transactions,
                 channels,
                 new MessageRepair(transactions, channels, correlator, events, judge, this::offer),
-                reader,
-                store,
-                paused);
+                new MessageEditor(channels, reader, correlator, store),
+                paused,
+                new EngineInstanceQueries(transactions, channels));
         this.table = new TableState(
                 transactions,
                 () -> channels.all().stream().map(RegisteredChannel::id).toList(),

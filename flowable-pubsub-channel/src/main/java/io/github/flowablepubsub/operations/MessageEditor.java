@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.operations;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
@@ -27,7 +28,8 @@ import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 
 /** Checks and previews new content for a parked or waiting message, and writes it with its keys. */
-record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator, MessageStore store) {
+@Internal
+public record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator, MessageStore store) {
     /** Pub/Sub's own limit. */
     private static final int MAX_BYTES = 10_000_000;
 

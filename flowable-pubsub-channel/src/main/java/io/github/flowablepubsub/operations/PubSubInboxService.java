@@ -15,9 +15,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
-import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
@@ -73,20 +71,22 @@ public final class PubSubInboxService {
     private final MessageRepair repair;
     private final MessageEditor editor;
     private final ChannelControl control;
+    private final InstanceQueries instances;
 
     /** Creates the service. Not API: applications get it from {@code PubSubRuntime.inbox()}. */
     public PubSubInboxService(
             InboxTransactions transactions,
             ChannelRegistry channels,
             MessageRepair repair,
-            MessageReader reader,
-            MessageStore store,
-            PausedChannels paused) {
+            MessageEditor editor,
+            PausedChannels paused,
+            InstanceQueries instances) {
         this.transactions = transactions;
         this.channels = channels;
         this.repair = repair;
-        this.editor = new MessageEditor(channels, reader, repair.correlator(), store);
+        this.editor = editor;
         this.control = new ChannelControl(transactions, channels, paused);
+        this.instances = instances;
     }
 
     /**
@@ -368,7 +368,7 @@ public final class PubSubInboxService {
      */
     public Waits waiting(int limit) {
         checkLimit(limit);
-        return transactions.call(session -> new WaitQuery(session, channels, null).waiting(limit));
+        return instances.waiting(limit);
     }
 
     /**
@@ -378,10 +378,7 @@ public final class PubSubInboxService {
      */
     public Waits overdue(int limit) {
         checkLimit(limit);
-        if (!WaitQuery.anyLimit(channels)) {
-            return Waits.NONE;
-        }
-        return transactions.call(session -> new WaitQuery(session, channels, null).overdue(false, limit));
+        return instances.overdue(limit);
     }
 
     /**
@@ -391,7 +388,7 @@ public final class PubSubInboxService {
      */
     public Sends sends(int limit) {
         checkLimit(limit);
-        return transactions.call(session -> new SendQuery(session).find(null, null, limit));
+        return instances.sends(limit);
     }
 
     /**
@@ -404,7 +401,8 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the actor is blank
      */
     public boolean retrySend(String job, String actor, @Nullable String why) {
-        return new SendRetry(transactions).retry(job, new OperatorAction(OperatorAction.Kind.RETRY_SEND, actor, why));
+        return new SendRetry(transactions, instances)
+                .retry(job, new OperatorAction(OperatorAction.Kind.RETRY_SEND, actor, why));
     }
 
     /**
@@ -423,7 +421,7 @@ public final class PubSubInboxService {
                     "Search for a correlation key, business key, message id or instance id of 1 to " + MAX_SEARCH
                             + " characters");
         }
-        return transactions.call(session -> new OrderSearch(session, channels).byText(wanted));
+        return instances.search(wanted);
     }
 
     /**
@@ -433,7 +431,7 @@ public final class PubSubInboxService {
      * @return a timeline without entries if nothing is known about the row
      */
     public Timeline timeline(long id) {
-        return transactions.call(session -> new OrderSearch(session, channels).byRow(id));
+        return instances.timeline(id);
     }
 
     /**
@@ -443,7 +441,7 @@ public final class PubSubInboxService {
      * @return empty if the instance is not running, or its model has no layout
      */
     public Optional<Diagram> diagram(String instance) {
-        return transactions.call(session -> DiagramReader.read(Texts.inBasicPlane(instance)));
+        return instances.diagram(instance);
     }
 
     /**

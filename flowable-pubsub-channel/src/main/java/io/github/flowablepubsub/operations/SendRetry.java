@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes the job of a failed send executable. The event keeps its id. */
-record SendRetry(InboxTransactions transactions) {
+record SendRetry(InboxTransactions transactions, InstanceQueries instances) {
     private static final Logger log = LoggerFactory.getLogger(SendRetry.class);
 
     boolean retry(String job, OperatorAction action) {
@@ -27,11 +27,8 @@ record SendRetry(InboxTransactions transactions) {
         }
     }
 
-    private static boolean retry(InboxSession session, String job, OperatorAction action) {
-        Sends.Send send = new SendQuery(session)
-                .find(null, Texts.inBasicPlane(job), 1).unsent().stream()
-                        .findFirst()
-                        .orElse(null);
+    private boolean retry(InboxSession session, String job, OperatorAction action) {
+        Sends.Send send = instances.unsent(session, job);
         if (send == null) {
             return false;
         }

@@ -11,7 +11,6 @@ import java.util.Map;
  * @param instances the longest-waiting instances up to the query's limit, oldest first
  */
 public record Waits(Map<String, Long> byChannel, List<WaitingInstance> instances) {
-    static final Waits NONE = new Waits(Map.of(), List.of());
 
     /** Returns the number of waiting subscriptions over all channels, including those that are not listed. */
     public long total() {

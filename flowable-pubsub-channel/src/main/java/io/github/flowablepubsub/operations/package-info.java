@@ -1,6 +1,5 @@
 /**
- * Lets operators inspect, retry and discard messages, also as dead-letter jobs of the engine. Retention clears and
- * removes finished messages.
+ * Lets operators inspect and repair messages, also as dead-letter jobs of the engine, and pause channels.
  */
 @NullMarked
 package io.github.flowablepubsub.operations;

@@ -78,5 +78,5 @@ public interface ActionMapper {
     int edit(long id, NewMessage message);
 
     /** The deduplication keys that edited messages hold for their originals. */
-    List<OperatorMapper.Finished> originalKeys(Collection<Long> ids);
+    List<CleanupMapper.Finished> originalKeys(Collection<Long> ids);
 }

@@ -46,7 +46,7 @@ public final class HookCalls {
     /** Call with locked rows, before they are cleared or removed. Skips those that another node has cleared meanwhile. */
     public static void archive(List<ArchiveHook> hooks, InboxSession session, List<Long> ids) {
         AtomicBoolean returned = new AtomicBoolean();
-        List<FinishedMessage> messages = session.operators().uncleared(ids).stream()
+        List<FinishedMessage> messages = session.cleanup().uncleared(ids).stream()
                 .map(message -> FinishedMessages.of(message, () -> content(session, message, returned.get())))
                 .toList();
         if (messages.isEmpty()) {

@@ -41,6 +41,10 @@ public final class InboxSession {
         return session.getCustomMapper(OperatorMapper.class);
     }
 
+    public CleanupMapper cleanup() {
+        return session.getCustomMapper(CleanupMapper.class);
+    }
+
     public EngineMapper engine() {
         return session.getCustomMapper(EngineMapper.class);
     }

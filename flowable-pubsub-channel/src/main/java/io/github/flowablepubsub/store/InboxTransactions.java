@@ -82,6 +82,7 @@ public final class InboxTransactions {
         for (Class<?> mapper : List.of(
                 InboxMapper.class,
                 OperatorMapper.class,
+                CleanupMapper.class,
                 EngineMapper.class,
                 ActionMapper.class,
                 InstanceMapper.class)) {

@@ -160,7 +160,7 @@ public final class MessageStore {
         if (current != null && !current.equals(held.original())) {
             session.inbox()
                     .releaseKeys(
-                            row.channel(), List.of(new OperatorMapper.Finished(row.id(), row.messageId(), current)));
+                            row.channel(), List.of(new CleanupMapper.Finished(row.id(), row.messageId(), current)));
         }
         actions.edit(row.id(), edited);
 
@@ -374,7 +374,7 @@ public final class MessageStore {
         Lane probe = new Lane(ChannelId.UNIQUE_STARTS, "probe " + UUID.randomUUID());
         transactions.call(session -> {
             session.inbox().createLanes(List.of(probe));
-            return session.operators().removeLanes(probe.channel(), List.of(probe.orderKey()));
+            return session.cleanup().removeLanes(probe.channel(), List.of(probe.orderKey()));
         });
     }
 

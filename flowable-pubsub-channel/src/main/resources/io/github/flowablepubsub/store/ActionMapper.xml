@@ -81,7 +81,7 @@
     where ID_ = #{id}
     </update>
 
-    <select id="originalKeys" resultType="io.github.flowablepubsub.store.OperatorMapper$Finished" flushCache="true">
+    <select id="originalKeys" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true">
         select ID_, MESSAGE_ID_, ORIGINAL_DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX
         where ORIGINAL_DEDUP_KEY_ is not null and ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
     </select>

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.events.InboxEvent;

@@ -9,7 +9,7 @@ import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.operations.Retention;
+import io.github.flowablepubsub.retention.Retention;
 import io.github.flowablepubsub.retention.RetentionTest;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.operations.Retention;
+import io.github.flowablepubsub.retention.Retention;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

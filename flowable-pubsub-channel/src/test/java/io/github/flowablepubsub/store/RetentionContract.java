@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.operations.Retention;
+import io.github.flowablepubsub.retention.Retention;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -136,9 +136,9 @@ interface RetentionContract {
     }
 
     private List<ChannelId> due(List<ChannelId> channels, long withBody, long cleared) {
-        return bench().call(session -> session.operators()
+        return bench().call(session -> session.cleanup()
                 .dueForRetention(channels.stream()
-                        .map(channel -> new OperatorMapper.Ages(channel, withBody, cleared))
+                        .map(channel -> new CleanupMapper.Ages(channel, withBody, cleared))
                         .toList()));
     }
 }

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InstanceMapper;

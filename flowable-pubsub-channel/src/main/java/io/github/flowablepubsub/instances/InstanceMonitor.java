@@ -1,10 +1,12 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.InstanceStatus;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
@@ -44,7 +46,7 @@ public final class InstanceMonitor {
     }
 
     public synchronized void check() {
-        Waits overdue = Waits.NONE;
+        Waits overdue = WaitQuery.NONE;
         if (WaitQuery.anyLimit(channels)) {
             overdue = transactions.call(session -> new WaitQuery(session, channels, null).overdue(true, MAX_TRACKED));
         }

@@ -1,9 +1,11 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
@@ -67,9 +69,9 @@ final class TimelineBuilder {
         if (!instances.isEmpty()) {
             SendQuery sends = new SendQuery(session);
             waiting = new WaitQuery(session, channels, instances.keySet())
-                    .waiting(OrderSearch.MAX_ENTRIES)
+                    .waiting(TimelineSearch.MAX_ENTRIES)
                     .instances();
-            unsent = sends.find(instances.keySet(), null, OrderSearch.MAX_ENTRIES)
+            unsent = sends.find(instances.keySet(), null, TimelineSearch.MAX_ENTRIES)
                     .unsent();
             for (Timeline.Instance instance : instances.values()) {
                 addHistory(instance, sends, unsent);
@@ -119,7 +121,7 @@ final class TimelineBuilder {
                     .activityType(SEND_TASK)
                     .orderByActivityInstanceStartTime()
                     .desc()
-                    .listPage(0, OrderSearch.MAX_ENTRIES)
+                    .listPage(0, TimelineSearch.MAX_ENTRIES)
                     .stream()
                     .map(run -> new TaskRun(
                             run.getProcessDefinitionId(),
@@ -137,7 +139,7 @@ final class TimelineBuilder {
                 .activityType(SEND_TASK)
                 .orderByHistoricActivityInstanceStartTime()
                 .desc()
-                .listPage(0, OrderSearch.MAX_ENTRIES)
+                .listPage(0, TimelineSearch.MAX_ENTRIES)
                 .stream()
                 .map(run -> new TaskRun(
                         run.getProcessDefinitionId(),

@@ -1,10 +1,11 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
@@ -28,7 +29,7 @@ import org.flowable.engine.impl.util.CommandContextUtil;
  * One timeline search, within a transaction. It follows the links between keys, messages and instances, and collects
  * what it finds.
  */
-final class OrderSearch {
+final class TimelineSearch {
     static final int MAX_ENTRIES = 200;
     private static final int MAX_INSTANCES = 20;
     private static final int MAX_KEYS = 20;
@@ -46,7 +47,7 @@ final class OrderSearch {
     private final Map<String, Timeline.Instance> instances = new LinkedHashMap<>();
     private final Map<Long, AuditEntry> actions = new TreeMap<>();
 
-    OrderSearch(InboxSession session, ChannelRegistry channels) {
+    TimelineSearch(InboxSession session, ChannelRegistry channels) {
         this.session = session;
         this.mapper = session.instances();
         this.channels = channels;

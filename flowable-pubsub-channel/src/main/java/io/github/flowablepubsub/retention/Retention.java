@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.retention;
 
 import com.google.common.base.Ticker;
 import com.google.common.collect.Lists;
@@ -8,12 +8,12 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.store.CleanupMapper;
+import io.github.flowablepubsub.store.CleanupMapper.Finished;
+import io.github.flowablepubsub.store.CleanupMapper.LockRow;
 import io.github.flowablepubsub.store.HookCalls;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.OperatorMapper;
-import io.github.flowablepubsub.store.OperatorMapper.Finished;
-import io.github.flowablepubsub.store.OperatorMapper.LockRow;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,10 +123,10 @@ public final class Retention {
 
     /** Returns the channels that have due rows, in shared statements, so that idle channels cost none of their own. */
     private Set<ChannelId> due(Map<ChannelId, ChannelPolicy> policies) {
-        List<OperatorMapper.Ages> ages = new ArrayList<>();
+        List<CleanupMapper.Ages> ages = new ArrayList<>();
         policies.forEach((channel, policy) -> {
             long window = TimeUnit.MICROSECONDS.convert(policy.deduplication().window());
-            ages.add(new OperatorMapper.Ages(
+            ages.add(new CleanupMapper.Ages(
                     channel,
                     Math.min(
                             window,
@@ -136,7 +136,7 @@ public final class Retention {
         Set<ChannelId> due = new HashSet<>();
         Lists.partition(ages, CHANNELS_PER_STATEMENT)
                 .forEach(some -> due.addAll(
-                        transactions.call(session -> session.operators().dueForRetention(some))));
+                        transactions.call(session -> session.cleanup().dueForRetention(some))));
         return due;
     }
 
@@ -152,12 +152,12 @@ public final class Retention {
                 session.inbox().releaseKeys(channel, originals);
             }
             session.inbox().removeMatchKeys(ids(finished));
-            session.operators().remove(ids(finished));
+            session.cleanup().remove(ids(finished));
         };
         int rows = batch(channel, CLEARED, window, remove);
         rows = Math.max(rows, batch(channel, WITH_BODY, window, remove));
         if (payload.compareTo(window) < 0) {
-            rows = Math.max(rows, batch(channel, WITH_BODY, payload, (session, finished) -> session.operators()
+            rows = Math.max(rows, batch(channel, WITH_BODY, payload, (session, finished) -> session.cleanup()
                     .clear(ids(finished))));
         }
         return rows;
@@ -173,7 +173,7 @@ public final class Retention {
             return archiveBatch(channel, micros, work);
         }
         return transactions.call(
-                session -> lockAndApply(session, session.operators().finished(channel, cleared, micros, BATCH), work));
+                session -> lockAndApply(session, session.cleanup().finished(channel, cleared, micros, BATCH), work));
     }
 
     private synchronized int archiveBatch(
@@ -182,14 +182,14 @@ public final class Retention {
                 (session, finished) -> HookCalls.archive(hooks, session, ids(finished));
         ArchiveRetries ofChannel = retries.computeIfAbsent(channel, id -> new ArchiveRetries(id, ticker));
         List<Long> due = transactions.call(
-                session -> session.operators().finished(channel, WITH_BODY, micros, ofChannel.rowsToRead()));
+                session -> session.cleanup().finished(channel, WITH_BODY, micros, ofChannel.rowsToRead()));
         return ofChannel.archive(
                 due, ids -> transactions.call(session -> lockAndApply(session, ids, archive.andThen(work))));
     }
 
     private static int lockAndApply(
             InboxSession session, List<Long> ids, BiConsumer<InboxSession, List<Finished>> work) {
-        List<Finished> locked = ids.isEmpty() ? List.of() : session.operators().lockFinished(ids);
+        List<Finished> locked = ids.isEmpty() ? List.of() : session.cleanup().lockFinished(ids);
         if (!locked.isEmpty()) {
             work.accept(session, locked);
         }
@@ -210,14 +210,14 @@ public final class Retention {
      * delivery is using them. Returns the key after which the next page begins; empty after the last page.
      */
     public String tidyLanes(ChannelId channel, String after) {
-        List<LockRow> page = transactions.call(session ->
-                session.operators().lockRows(channel, after, TimeUnit.MICROSECONDS.convert(LANE_AGE), BATCH));
+        List<LockRow> page = transactions.call(
+                session -> session.cleanup().lockRows(channel, after, TimeUnit.MICROSECONDS.convert(LANE_AGE), BATCH));
         List<String> idle =
                 page.stream().filter(LockRow::idle).map(LockRow::orderKey).toList();
         if (!idle.isEmpty()) {
             transactions.call(session -> {
-                List<String> locked = session.operators().lockLanes(channel, idle);
-                return locked.isEmpty() ? 0 : session.operators().removeLanes(channel, locked);
+                List<String> locked = session.cleanup().lockLanes(channel, idle);
+                return locked.isEmpty() ? 0 : session.cleanup().removeLanes(channel, locked);
             });
         }
         return page.size() < BATCH ? "" : page.get(BATCH - 1).orderKey();

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.operations.Diagram;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.retention;
 
 import com.google.common.base.Ticker;
 import com.google.common.cache.CacheBuilder;

@@ -1,6 +1,7 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.ArrayList;

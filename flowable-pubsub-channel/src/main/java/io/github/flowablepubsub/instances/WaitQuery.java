@@ -1,7 +1,8 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.time.Duration;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * policies are consulted once per activity, not per instance.
  */
 final class WaitQuery {
+
+    static final Waits NONE = new Waits(Map.of(), List.of());
     /** The tolerance for subscriptions dated in the future, because another node's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
@@ -87,7 +90,7 @@ final class WaitQuery {
             }
         }
         if (byCutoff.isEmpty()) {
-            return Waits.NONE;
+            return NONE;
         }
         List<InstanceMapper.Cutoff> cutoffs = byCutoff.entrySet().stream()
                 .map(entry -> new InstanceMapper.Cutoff(entry.getValue(), entry.getKey()))
@@ -98,7 +101,7 @@ final class WaitQuery {
     private Waits read(
             List<InstanceMapper.WaitGroup> counted, List<InstanceMapper.Cutoff> cutoffs, boolean newest, int limit) {
         if (counted.isEmpty()) {
-            return Waits.NONE;
+            return NONE;
         }
         Map<String, Long> byChannel = new TreeMap<>();
         counted.forEach(group -> byChannel.merge(expectation(group.id()).channel(), group.subscriptions(), Long::sum));

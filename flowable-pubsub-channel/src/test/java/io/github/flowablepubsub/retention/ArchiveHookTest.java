@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.operations;
+package io.github.flowablepubsub.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

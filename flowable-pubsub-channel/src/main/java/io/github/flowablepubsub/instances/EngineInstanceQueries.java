@@ -1,0 +1,68 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.operations.Diagram;
+import io.github.flowablepubsub.operations.InstanceQueries;
+import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.operations.Waits;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.support.Texts;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Answers queries about process instances from the engine's tables. Thread safe. */
+@Internal
+public final class EngineInstanceQueries implements InstanceQueries {
+
+    private final InboxTransactions transactions;
+    private final ChannelRegistry channels;
+
+    public EngineInstanceQueries(InboxTransactions transactions, ChannelRegistry channels) {
+        this.transactions = transactions;
+        this.channels = channels;
+    }
+
+    @Override
+    public Waits waiting(int limit) {
+        return transactions.call(session -> new WaitQuery(session, channels, null).waiting(limit));
+    }
+
+    @Override
+    public Waits overdue(int limit) {
+        if (!WaitQuery.anyLimit(channels)) {
+            return WaitQuery.NONE;
+        }
+        return transactions.call(session -> new WaitQuery(session, channels, null).overdue(false, limit));
+    }
+
+    @Override
+    public Sends sends(int limit) {
+        return transactions.call(session -> new SendQuery(session).find(null, null, limit));
+    }
+
+    @Override
+    public Sends.@Nullable Send unsent(InboxSession session, String job) {
+        return new SendQuery(session)
+                .find(null, Texts.inBasicPlane(job), 1).unsent().stream()
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    @Override
+    public Timeline search(String text) {
+        return transactions.call(session -> new TimelineSearch(session, channels).byText(text));
+    }
+
+    @Override
+    public Timeline timeline(long row) {
+        return transactions.call(session -> new TimelineSearch(session, channels).byRow(row));
+    }
+
+    @Override
+    public Optional<Diagram> diagram(String instance) {
+        return transactions.call(session -> DiagramReader.read(Texts.inBasicPlane(instance)));
+    }
+}

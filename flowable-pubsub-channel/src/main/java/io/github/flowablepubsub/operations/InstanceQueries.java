@@ -1,0 +1,26 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.store.InboxSession;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The queries about process instances that {@link PubSubInboxService} offers. Each runs in a transaction of its own. */
+@Internal
+public interface InstanceQueries {
+
+    Waits waiting(int limit);
+
+    Waits overdue(int limit);
+
+    Sends sends(int limit);
+
+    /** Finds the unsent event of a job, within the caller's transaction; null if the job is no such send. */
+    Sends.@Nullable Send unsent(InboxSession session, String job);
+
+    Timeline search(String text);
+
+    Timeline timeline(long row);
+
+    Optional<Diagram> diagram(String instance);
+}
