@@ -2,6 +2,9 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.starter.endpoint.InboxAccess;
+import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
+import io.github.flowablepubsub.starter.endpoint.InboxRequests;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
+import io.github.flowablepubsub.starter.endpoint.Responses;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Duration;
 import java.time.Instant;

@@ -101,7 +101,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         }
         cover(table, table.channels().stream().map(ChannelId::key).collect(Collectors.toSet()));
         table.addListener(snapshot -> cover(table, channels(snapshot)));
-        OrderGauges orders = new OrderGauges(registry, runtime);
+        InstanceGauges orders = new InstanceGauges(registry, runtime);
         orders.followChannels();
         table.addListener(snapshot -> orders.followChannels());
     }

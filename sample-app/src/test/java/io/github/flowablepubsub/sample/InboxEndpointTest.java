@@ -8,7 +8,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
-import io.github.flowablepubsub.starter.InboxEndpoint;
+import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -302,7 +302,7 @@ class InboxEndpointTest {
                 }
             };
             app.getBean(InboxEndpoint.class)
-                    .one(kermit, message.id(), "discard", null, null, null, "weg", null, "erika");
+                    .changeMessage(kermit, message.id(), "discard", null, null, null, "weg", null, "erika");
             assertThat(app.getBean(PubSubInboxService.class)
                             .get(message.id())
                             .orElseThrow()

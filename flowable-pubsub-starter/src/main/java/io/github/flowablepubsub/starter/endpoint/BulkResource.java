@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.operations.InboxBulk;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
@@ -34,7 +34,7 @@ import org.springframework.lang.Nullable;
 @Internal
 public class InboxEndpoint {
 
-    static final String ID = "pubsubinbox";
+    public static final String ID = "pubsubinbox";
 
     private static final int DEFAULT_LIMIT = 100;
 
@@ -45,7 +45,7 @@ public class InboxEndpoint {
     private final MessageResource messages;
     private final BulkResource bulk;
     private final ChannelResource channels;
-    private final OrderResource orders;
+    private final InstanceResource orders;
     private final SessionResource session;
 
     /**
@@ -54,11 +54,7 @@ public class InboxEndpoint {
      * @param plugin provides the state of the channels
      * @param showPayload whether bodies, and errors that may quote them, are shown
      */
-    public InboxEndpoint(PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload) {
-        this(service, plugin, showPayload, InboxAccess.WITHOUT_ROLES);
-    }
-
-    InboxEndpoint(
+    public InboxEndpoint(
             PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload, InboxAccess access) {
         this.service = service;
         this.access = access;
@@ -67,7 +63,7 @@ public class InboxEndpoint {
         this.messages = new MessageResource(service, views);
         this.bulk = new BulkResource(service, new DiscardCursors());
         this.channels = new ChannelResource(service, plugin);
-        this.orders = new OrderResource(service);
+        this.orders = new InstanceResource(service);
         this.session = new SessionResource(access, showPayload);
     }
 
@@ -80,7 +76,7 @@ public class InboxEndpoint {
      * @param newest true for newest first; the default is oldest first
      */
     @ReadOperation
-    public Map<String, Object> find(
+    public Map<String, Object> findMessages(
             @Nullable String state,
             @Nullable String channel,
             @Nullable String channelTenant,
@@ -133,7 +129,7 @@ public class InboxEndpoint {
      *     {@code console} for the page
      */
     @ReadOperation
-    public WebEndpointResponse<Object> look(SecurityContext login, @Selector String what) {
+    public WebEndpointResponse<Object> readResource(SecurityContext login, @Selector String what) {
         WebEndpointResponse<Object> file = InboxConsole.file(what);
         if (file != null) {
             return file;
@@ -154,7 +150,7 @@ public class InboxEndpoint {
      * @param before {@code next} of the audit trail's previous page
      */
     @ReadOperation
-    public WebEndpointResponse<Object> read(
+    public WebEndpointResponse<Object> readItem(
             @Selector String resource,
             @Selector String view,
             @Nullable String q,
@@ -193,7 +189,7 @@ public class InboxEndpoint {
      * @param nextAttempt of the message as it was seen; every retry and edit changes it
      */
     @WriteOperation
-    public WebEndpointResponse<Object> act(
+    public WebEndpointResponse<Object> changeItem(
             SecurityContext login,
             @Selector String resource,
             @Selector String key,
@@ -248,7 +244,7 @@ public class InboxEndpoint {
      * @param actor the operator's name; used only without a login
      */
     @WriteOperation
-    public Map<String, Object> many(
+    public Map<String, Object> changeMessages(
             SecurityContext login,
             @Selector String action,
             @Nullable String state,
@@ -284,7 +280,7 @@ public class InboxEndpoint {
      * @return status 409 if the change was not made
      */
     @WriteOperation
-    public WebEndpointResponse<Object> one(
+    public WebEndpointResponse<Object> changeMessage(
             SecurityContext login,
             @Selector long id,
             @Selector String action,

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.Internal;
 import java.security.Principal;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  *
  * @param requireLogin whether a login is needed
  */
-record InboxRequests(boolean requireLogin, InboxAccess access) implements OperationInvokerAdvisor {
+@Internal
+public record InboxRequests(boolean requireLogin, InboxAccess access) implements OperationInvokerAdvisor {
 
     /** A parameter to ignore: Spring Security appends it to the URL after a form login. */
     private static final String AFTER_LOGIN = "continue";

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;

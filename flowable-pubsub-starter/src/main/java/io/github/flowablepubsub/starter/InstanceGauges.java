@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Gauges for overdue instances, unsent events and paused channels, read from this node's cached state. */
-final class OrderGauges {
+final class InstanceGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;
     private final MultiGauge sends;
     private final MultiGauge paused;
 
-    OrderGauges(MeterRegistry registry, PubSubRuntime runtime) {
+    InstanceGauges(MeterRegistry registry, PubSubRuntime runtime) {
         this.runtime = runtime;
         this.overdue = MultiGauge.builder("flowable.pubsub.instances.overdue")
                 .description("waits that have lasted longer than policy.expectWithin")

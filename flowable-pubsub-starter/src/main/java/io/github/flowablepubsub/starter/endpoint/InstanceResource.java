@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.operations.Diagram;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /** Serves the endpoint's diagrams, audit trail and retries of sends. */
-record OrderResource(PubSubInboxService service) {
+record InstanceResource(PubSubInboxService service) {
 
     record DiagramResponse(@Nullable Diagram diagram) {}
 

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import java.security.Principal;
 import org.jspecify.annotations.Nullable;

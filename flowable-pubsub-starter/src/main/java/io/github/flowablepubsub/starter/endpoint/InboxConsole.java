@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,8 @@ final class InboxConsole {
         if (type == null) {
             return null;
         }
-        String resource = "console/" + (name.equals("console") ? "console.html" : name);
+        String resource =
+                "/io/github/flowablepubsub/starter/console/" + (name.equals("console") ? "console.html" : name);
         try (InputStream file = InboxConsole.class.getResourceAsStream(resource)) {
             if (file == null) {
                 return null;

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.operations.Timeline;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -15,7 +16,8 @@ import org.springframework.util.ReflectionUtils;
  * Turns response records into maps, lists and text. The JSON is then the same with either Jackson generation, and whatever
  * naming strategy or date format the application has configured. Null components are left out.
  */
-final class Responses {
+@Internal
+public final class Responses {
     static final int FORBIDDEN = 403;
     static final int CONFLICT = 409;
 
@@ -41,7 +43,7 @@ final class Responses {
         return new WebEndpointResponse<>(fields(new Outcome("refused", why)), CONFLICT);
     }
 
-    static Map<String, Object> fields(Record body) {
+    public static Map<String, Object> fields(Record body) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (body instanceof Timeline.Entry) {
             fields.put("kind", body.getClass().getSimpleName().toUpperCase(Locale.ROOT));

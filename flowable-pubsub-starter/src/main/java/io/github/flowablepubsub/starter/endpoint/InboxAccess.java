@@ -1,14 +1,17 @@
-package io.github.flowablepubsub.starter;
+package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.starter.PubSubProperties;
 import java.util.List;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /** Who may read and change the inbox over HTTP. */
-record InboxAccess(List<String> readRoles, List<String> writeRoles) {
-    static final InboxAccess WITHOUT_ROLES = new InboxAccess(List.of(), List.of());
+@Internal
+public record InboxAccess(List<String> readRoles, List<String> writeRoles) {
+    public static final InboxAccess WITHOUT_ROLES = new InboxAccess(List.of(), List.of());
 
-    static InboxAccess of(PubSubProperties.Admin admin) {
+    public static InboxAccess of(PubSubProperties.Admin admin) {
         return new InboxAccess(admin.readRoles(), admin.writeRoles());
     }
 
