@@ -1,0 +1,151 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.StoreHook;
+import java.sql.Connection;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.delegate.JavaDelegate;
+
+/** The process step and the store hook of both nodes. They record deliveries, and act out the {@link Fault} of each message. */
+final class Application implements JavaDelegate, StoreHook {
+    private static final long SLOW_MILLIS = 60;
+
+    /** The fault of one message, and how far it has got. */
+    private record Armed(
+            ChannelSpec channel, Message message, CountDownLatch released, AtomicInteger calls, AtomicInteger hanging) {
+        boolean isActive() {
+            return released.getCount() > 0;
+        }
+    }
+
+    /** By the name of the message, which is also the label of its first content. */
+    private final Map<String, Armed> faults = new ConcurrentHashMap<>();
+
+    private final Set<String> keysInStep = ConcurrentHashMap.newKeySet();
+    private final Set<String> overlappingKeys = ConcurrentHashMap.newKeySet();
+    private final Map<String, Instant> lastFailure = new ConcurrentHashMap<>();
+    private final Map<String, Instant> lastReturn = new ConcurrentHashMap<>();
+
+    void arm(ChannelSpec channel, Message message) {
+        if (message.fault() != Fault.NONE) {
+            faults.put(
+                    message.name(),
+                    new Armed(channel, message, new CountDownLatch(1), new AtomicInteger(), new AtomicInteger()));
+        }
+    }
+
+    void release(Message message) {
+        faults.get(message.name()).released().countDown();
+    }
+
+    void releaseAll() {
+        faults.values().forEach(armed -> armed.released().countDown());
+    }
+
+    /** The messages whose step hangs, or will when they are delivered. */
+    List<Message> setToHang(ChannelSpec channel) {
+        return armedOn(channel)
+                .filter(Armed::isActive)
+                .map(Armed::message)
+                .filter(message -> message.fault().hangs())
+                .toList();
+    }
+
+    int hangingSteps(ChannelSpec channel) {
+        return armedOn(channel).mapToInt(armed -> armed.hanging().get()).sum();
+    }
+
+    private Stream<Armed> armedOn(ChannelSpec channel) {
+        return faults.values().stream().filter(armed -> armed.channel().equals(channel));
+    }
+
+    /** Keys of which two messages were in the step at once. */
+    Set<String> overlappingKeys() {
+        return Set.copyOf(overlappingKeys);
+    }
+
+    /** When the step last threw for this message id. */
+    Instant lastFailure(String messageId) {
+        return lastFailure.getOrDefault(messageId, Instant.MIN);
+    }
+
+    /** When the step last returned for this message id. */
+    Instant lastReturn(String messageId) {
+        return lastReturn.getOrDefault(messageId, Instant.MIN);
+    }
+
+    void clear() {
+        faults.clear();
+        overlappingKeys.clear();
+        lastFailure.clear();
+        lastReturn.clear();
+    }
+
+    @Override
+    public void execute(DelegateExecution execution) {
+        var entry = new DeliveryLedger.Entry(
+                execution.getVariable("messageId", String.class),
+                execution.getVariable("label", String.class),
+                execution.getVariable("receivedOrder", String.class));
+        if (!keysInStep.add(entry.key())) {
+            overlappingKeys.add(entry.key());
+        }
+        try {
+            // Before the failure, so that a write which survives the rollback shows as a second delivery.
+            DeliveryLedger.write(entry);
+            Armed armed = faults.get(entry.label());
+            if (armed != null && delaysThenFails(armed)) {
+                lastFailure.put(entry.messageId(), Instant.now());
+                throw new IllegalStateException("The step fails for " + entry.label());
+            }
+            lastReturn.put(entry.messageId(), Instant.now());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            keysInStep.remove(entry.key());
+        }
+    }
+
+    private static boolean delaysThenFails(Armed armed) throws InterruptedException {
+        Fault fault = armed.message().fault();
+        if (fault == Fault.SLOW) {
+            Thread.sleep(SLOW_MILLIS);
+        } else if (fault.hangs()) {
+            armed.hanging().incrementAndGet();
+            try {
+                armed.released().await();
+            } finally {
+                armed.hanging().decrementAndGet();
+            }
+        }
+        return fault == Fault.KEEPS_FAILING
+                ? armed.isActive()
+                : fault.failsStep() && armed.calls().getAndIncrement() == 0;
+    }
+
+    @Override
+    public void storing(List<NewMessage> messages, Connection connection) throws InterruptedException {
+        for (NewMessage message : messages) {
+            Armed armed = faults.get(message.attributeMap().get(Message.NAME));
+            if (armed != null
+                    && armed.message().fault() == Fault.HOOK_FAILS_ONCE
+                    && armed.calls().get() == 0) {
+                // A failed batch is split and tried again. Only the failure of the message alone has it nacked.
+                if (messages.size() == 1) {
+                    armed.calls().incrementAndGet();
+                    Thread.sleep(SLOW_MILLIS); // its successors arrive meanwhile
+                }
+                throw new IllegalStateException(
+                        "The hook fails for " + armed.message().name());
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.MessageState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the test did to one channel. */
+final class ChannelFacts {
+    /** From the return of the pause to the call of the resume: no delivery starts in between. */
+    record Paused(Instant from, Instant until) {}
+
+    final ChannelSpec spec;
+
+    /** Oldest first. */
+    final List<MessageFacts> messages = new ArrayList<>();
+
+    final List<Paused> pauses = new ArrayList<>();
+
+    /** The end of the last restart, redeployment, outage or redelivery. Each may cost outstanding messages delivery attempts. */
+    Instant lastDisruption = Instant.MIN;
+
+    Instant lastStep = Instant.now();
+
+    ChannelFacts(ChannelSpec spec) {
+        this.spec = spec;
+    }
+
+    Optional<Paused> currentPause() {
+        return pauses.stream()
+                .filter(pause -> pause.until().equals(Instant.MAX))
+                .findFirst();
+    }
+
+    boolean isPaused() {
+        return currentPause().isPresent();
+    }
+
+    long count(MessageState state) {
+        return messages.stream().filter(message -> message.is(state)).count();
+    }
+
+    /** Whether {@code pauseAtBacklog} may keep the channel from pulling, given its rows as last seen. */
+    boolean mayBeAtBacklog() {
+        long limit = spec.pauseAtBacklog();
+        long open = count(MessageState.OPEN);
+        long backlog = open + count(MessageState.WAITING);
+        return limit > 0 && (backlog > limit || (open > 0 && 2 * backlog >= limit));
+    }
+
+    boolean hasLargeBodies() {
+        return messages.stream().anyMatch(message -> message.content.padding() > 0);
+    }
+
+    Violation violation(String what) {
+        return new Violation(spec, Set.of(), "channel " + spec + " " + what);
+    }
+}

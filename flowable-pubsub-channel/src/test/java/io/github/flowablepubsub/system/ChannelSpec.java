@@ -1,0 +1,115 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The options of one channel and its subscription. Topic and subscription have the channel's key as their name.
+ *
+ * @param deduplicationKey the value of {@code policy.deduplication.key}
+ * @param cap {@code consumer.maxConcurrentDeliveries}
+ * @param streams {@code consumer.parallelPullCount}
+ * @param expires whether the time to live is so short that it ends within a history
+ * @param givesUp whether a failing message is parked within a history
+ */
+record ChannelSpec(
+        String key,
+        boolean afterCorrelation,
+        boolean orderingKeys,
+        boolean deadLetterTopic,
+        boolean strict,
+        boolean waitsForParked,
+        String deduplicationKey,
+        int cap,
+        int streams,
+        int pauseAtBacklog,
+        boolean expires,
+        boolean discardsExpired,
+        boolean givesUp) {
+
+    static final Duration SHORT_TIME_TO_LIVE = Duration.ofMillis(800);
+    private static final int DELIVERY_ATTEMPTS = 5;
+
+    ChannelId id() {
+        return new ChannelId(key, "");
+    }
+
+    String deadLetterTopicName() {
+        return key + "-dead";
+    }
+
+    boolean deduplicates() {
+        return !deduplicationKey.equals("none");
+    }
+
+    Duration timeToLive() {
+        return expires ? SHORT_TIME_TO_LIVE : Duration.ofDays(7);
+    }
+
+    SubscriptionOptions subscription() {
+        SubscriptionOptions options = (orderingKeys ? SubscriptionOptions.ordered() : SubscriptionOptions.DEFAULT)
+                .withRetryPolicy(Duration.ofMillis(20));
+        return deadLetterTopic ? options.withDeadLetterTopic(deadLetterTopicName(), DELIVERY_ATTEMPTS) : options;
+    }
+
+    /** The channel file. Each revision has other consumer settings, so deploying it replaces the subscribers. */
+    String file(int revision) {
+        String policy =
+                """
+                {"ack": "%s", "order": "%s", "deduplication": {"key": "%s"} %s}
+                """
+                        .formatted(
+                                afterCorrelation ? "afterCorrelation" : "afterStore",
+                                strict ? "strict" : "correlationKey",
+                                deduplicationKey,
+                                afterCorrelation ? "" : inboxPolicy());
+        String more =
+                """
+                , "messageIdOutputName": "messageId",
+                "consumer": {"maxConcurrentDeliveries": %d, "parallelPullCount": %d, "pauseAtBacklog": %d, "maxOutstandingMessages": %d}
+                """
+                        .formatted(cap, streams, pauseAtBacklog, 1000 + revision);
+        return Models.channel(key, key, policy, "{\"jsonField\": \"type\"}", more);
+    }
+
+    private String inboxPolicy() {
+        return """
+                , "buffer": {"timeToLive": "%s"},
+                "retry": {"initialDelay": "PT0.04S", "maxDelay": "PT0.2S", "giveUpAfter": "%s"},
+                "parking": {"onNoMatch": "%s", "laterMessages": "%s"}
+                """
+                .formatted(
+                        timeToLive(),
+                        givesUp ? "PT0.05S" : "P1D",
+                        discardsExpired ? "discard" : "park",
+                        waitsForParked ? "wait" : "continue");
+    }
+
+    /** The options that differ from the defaults. */
+    String describe() {
+        return Stream.of(
+                        afterCorrelation ? "afterCorrelation" : "afterStore",
+                        orderingKeys ? "ordering keys" : "",
+                        deadLetterTopic ? "dead-letter topic" : "",
+                        strict ? "strict" : "",
+                        waitsForParked ? "laterMessages wait" : "",
+                        deduplicates() ? "deduplication " + deduplicationKey : "",
+                        cap > 0 ? "cap " + cap : "",
+                        streams > 1 ? streams + " streams" : "",
+                        pauseAtBacklog > 0 ? "pauseAtBacklog " + pauseAtBacklog : "",
+                        expires ? "timeToLive " + timeToLive() : "",
+                        discardsExpired ? "onNoMatch discard" : "",
+                        givesUp ? "gives up early" : "")
+                .filter(option -> !option.isEmpty())
+                .collect(Collectors.joining(", ", key + ": ", ""));
+    }
+
+    @Override
+    public String toString() {
+        return key;
+    }
+}

@@ -1,0 +1,140 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.flowable.common.engine.impl.history.HistoryLevel;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.RuntimeService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+
+/** A Pub/Sub server, a database, and two nodes with the processes of {@link Receiver}. Histories bring their own channels. */
+final class Cluster implements AutoCloseable {
+    static final int NODES = 2;
+    static final int MESSAGE_MEMORY = 4_000_000;
+    static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
+
+    final PubSubServer server = PubSubServer.start();
+    final Database database;
+    final DeliveryLedger ledger;
+    final Application application = new Application();
+
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<CountingPool> pools = new ArrayList<>();
+    private final List<String> channelDeployments = new ArrayList<>();
+
+    Cluster(Database database) {
+        this.database = database;
+        this.ledger = new DeliveryLedger(database);
+        for (int i = 0; i < NODES; i++) {
+            pools.add(new CountingPool(database));
+            nodes.add(startEngine(pools.get(i)));
+        }
+        Receiver.allEvents()
+                .forEach(event -> node(0).deployEvents(Map.of(event + ".event", Receiver.eventFile(event))));
+        Stream.of(Receiver.values()).forEach(receiver -> node(0).deployProcess(receiver.bpmn()));
+    }
+
+    private Node startEngine(CountingPool pool) {
+        PubSubSettings settings = Node.settings(server.endpoint())
+                .setSweepInterval(SWEEP_INTERVAL)
+                .setStopTimeout(Duration.ofMillis(300))
+                .setMaxMessageMemory(MESSAGE_MEMORY)
+                .setStoreHooks(List.of(application));
+        return Node.start(database, settings, engine -> {
+            engine.setDataSource(pool);
+            engine.setBeans(Map.of(Receiver.STEP_BEAN, application));
+            // The default generator takes a second connection in the middle of a transaction, which a full pool can't
+            // give.
+            engine.setIdGenerator(new StrongUuidGenerator());
+            engine.setAsyncExecutorActivate(false);
+            engine.setHistoryLevel(HistoryLevel.NONE);
+        });
+    }
+
+    Node node(int index) {
+        return nodes.get(index);
+    }
+
+    List<Node> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    List<CountingPool> pools() {
+        return List.copyOf(pools);
+    }
+
+    void replaceEngine(int index) {
+        node(index).close();
+        pools.get(index).closeConnections();
+        pools.set(index, new CountingPool(database));
+        nodes.set(index, startEngine(pools.get(index)));
+    }
+
+    void createSubscription(ChannelSpec channel) {
+        server.createTopic(channel.key());
+        server.createTopic(channel.deadLetterTopicName());
+        server.createSubscription(channel.key(), channel.key(), channel.subscription());
+    }
+
+    void deploy(List<ChannelSpec> channels, int node) {
+        var deployment = node(node).events().createDeployment();
+        channels.forEach(channel ->
+                deployment.addChannelDefinition(channel.key() + ".channel", channel.file(channelDeployments.size())));
+        channelDeployments.add(deployment.deploy().getId());
+        detectChanges();
+    }
+
+    void undeployChannels() {
+        channelDeployments.forEach(node(0).events()::deleteDeployment);
+        channelDeployments.clear();
+        detectChanges();
+    }
+
+    /** Saves the seconds until the other node notices a deployment by itself. */
+    private void detectChanges() {
+        for (Node node : nodes) {
+            var registry = (EventRegistryEngineConfiguration) node.engine
+                    .getProcessEngineConfiguration()
+                    .getEngineConfigurations()
+                    .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
+            registry.getEventRegistryChangeDetectionManager().detectChanges();
+        }
+    }
+
+    /** Removes what a history has left, so that the last one is as fast as the first. */
+    void clear(List<ChannelSpec> channels) {
+        for (ChannelSpec channel : channels) {
+            server.deleteSubscription(channel.key());
+            server.deleteTopic(channel.key());
+            server.deleteTopic(channel.deadLetterTopicName());
+        }
+        Stream.of(
+                        "FLW_PUBSUB_INBOX",
+                        "FLW_PUBSUB_MATCH_KEY",
+                        "FLW_PUBSUB_DEDUP",
+                        "FLW_PUBSUB_PAUSE",
+                        "ACT_RU_DEADLETTER_JOB")
+                .forEach(table -> database.update("delete from " + table));
+        RuntimeService runtime = node(0).engine.getRuntimeService();
+        runtime.createProcessInstanceQuery()
+                .list()
+                .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "history is over"));
+        ledger.clear();
+        application.clear();
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(Node::close);
+        pools.forEach(CountingPool::closeConnections);
+        server.close();
+    }
+}

@@ -1,0 +1,60 @@
+package io.github.flowablepubsub.system;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The body of a message.
+ *
+ * @param label tells bodies apart: equal labels mean equal bytes
+ * @param key the correlation key
+ * @param ref the deduplication key, on channels that have one
+ * @param padding bytes that make it a large body
+ */
+record Content(String label, String key, String event, String ref, int padding, boolean readable) {
+    /** Above the 256 KB from which a node rations memory. */
+    static final int LARGE = 300_000;
+
+    /** More than a node's whole memory for deliveries, so it goes alone. */
+    static final int HUGE = Cluster.MESSAGE_MEMORY / 4 + 50_000;
+
+    static Content of(String label, String key, String event) {
+        return new Content(label, key, event, label, 0, true);
+    }
+
+    Content withRef(String other) {
+        return new Content(label, key, event, other, padding, readable);
+    }
+
+    Content labelled(String other) {
+        return new Content(other, key, event, ref, padding, readable);
+    }
+
+    Content withPadding(int bytes) {
+        return new Content(label, key, event, ref, bytes, readable);
+    }
+
+    Content truncated() {
+        return new Content(label, key, event, ref, padding, false);
+    }
+
+    /** What an operator makes of it: readable, and with this key. */
+    Content corrected(String rightKey) {
+        return new Content(label + "e", rightKey, event, ref, padding, true);
+    }
+
+    Receiver receiver() {
+        return Receiver.of(event);
+    }
+
+    byte[] bytes() {
+        String json = "{\"type\": \"%s\", \"order\": \"%s\", \"ref\": \"%s\", \"label\": \"%s\", \"padding\": \"%s\"}"
+                .formatted(event, key, ref, label, "x".repeat(padding));
+        return (readable ? json : json.substring(0, 5) + label).getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public String toString() {
+        return event + " " + key + (ref.equals(label) ? "" : " ref " + ref)
+                + (padding > 0 ? " " + padding / 1000 + " KB" : "") + (readable ? "" : " unreadable");
+    }
+}

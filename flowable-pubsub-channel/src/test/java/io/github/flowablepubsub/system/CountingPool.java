@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.testdb.Database;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ibatis.datasource.pooled.PooledDataSource;
+
+/** A node's connection pool, which counts the statements that it prepares. It extends the pool so that its size can be read. */
+final class CountingPool extends PooledDataSource {
+    private static final int CONNECTIONS = 10;
+
+    private final PooledDataSource pool;
+    private final AtomicLong statements = new AtomicLong();
+
+    CountingPool(Database database) {
+        setPoolMaximumActiveConnections(CONNECTIONS);
+        pool = database.pool();
+        pool.setPoolMaximumActiveConnections(CONNECTIONS);
+        // By default it takes the connection away from a step that hangs.
+        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
+    }
+
+    long statements() {
+        return statements.get();
+    }
+
+    /** Always 0 when the host puts its own pool around this one. */
+    int connectionsInUse() {
+        return pool.getPoolState().getActiveConnectionCount();
+    }
+
+    void closeConnections() {
+        pool.forceCloseAll();
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        Connection connection = pool.getConnection();
+        return (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (self, method, args) -> {
+                    if (method.getName().equals("prepareStatement")) {
+                        statements.incrementAndGet();
+                    }
+                    try {
+                        return method.invoke(connection, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+}

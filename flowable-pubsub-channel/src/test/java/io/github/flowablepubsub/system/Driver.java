@@ -1,0 +1,114 @@
+package io.github.flowablepubsub.system;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.Status;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.flowable.engine.RuntimeService;
+
+/** Carries out steps on the cluster, and notes in the journal what it did when. */
+final class Driver {
+    /** Long enough for the clients to fail twice, and short enough for their backoff to stay below a second. */
+    private static final Duration OUTAGE = Duration.ofMillis(150);
+
+    final Cluster cluster;
+    final Journal journal;
+    final Observer observer;
+
+    Driver(Cluster cluster, Journal journal, Observer observer) {
+        this.cluster = cluster;
+        this.journal = journal;
+        this.observer = observer;
+    }
+
+    void play(Step step) {
+        journal.begin(step);
+        step.playOn(this);
+        observer.observe();
+        if (step.channel() != null) {
+            journal.channel(step.channel()).lastStep = Instant.now();
+        }
+    }
+
+    Operator operator(int node) {
+        return new Operator(this, cluster.node(node).pubsub.inbox());
+    }
+
+    Pacing pacing(ChannelSpec channel) {
+        return new Pacing(this, journal.channel(channel));
+    }
+
+    void publish(ChannelSpec spec, Message message) {
+        Content content = message.content();
+        ChannelFacts channel = journal.channel(spec);
+        cluster.application.arm(spec, message);
+        Instant before = Instant.now();
+        String orderingKey = spec.orderingKeys() && content.readable() ? content.key() : "";
+        String id = cluster.server.publish(spec.key(), content.bytes(), message.attributes(content), orderingKey);
+        channel.messages.add(new MessageFacts(channel, message, id, before));
+        // Age is the publish time, so no two messages may share one.
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1));
+    }
+
+    /** Publishes a message with a key of its own that always has a receiver. */
+    MessageFacts publishProbe(ChannelSpec channel, int padding, Fault fault) {
+        String name = journal.newProbeName();
+        Message probe = new Message(name, Content.of(name, name, "ordered").withPadding(padding), fault);
+        publish(channel, probe);
+        return journal.facts(probe);
+    }
+
+    void startInstance(Receiver receiver, String key, int node) {
+        // A second instance would make the key's messages ambiguous.
+        if (journal.instanceStart(receiver, key).equals(Span.NEVER)) {
+            RuntimeService runtime = cluster.node(node).engine.getRuntimeService();
+            journal.instanceStarted(
+                    receiver,
+                    key,
+                    Span.of(() -> runtime.startProcessInstanceByKey(receiver.name(), Map.of("order", key))));
+        }
+    }
+
+    void redeliver(ChannelSpec channel, boolean acked) {
+        if (acked) {
+            cluster.server.redeliver(channel.key());
+        } else {
+            cluster.server.expireLeases(channel.key());
+        }
+        disrupted(channel);
+    }
+
+    void redeploy(ChannelSpec channel, int node) {
+        cluster.deploy(List.of(channel), node);
+        disrupted(channel);
+    }
+
+    void duringOutage(ChannelSpec channel, Runnable steps) {
+        disrupted(channel);
+        cluster.server.failStreams(channel.key(), Status.UNAVAILABLE);
+        Uninterruptibles.sleepUninterruptibly(OUTAGE);
+        steps.run();
+        cluster.server.heal(channel.key());
+        disrupted(channel);
+    }
+
+    void stopNode(int node) {
+        journal.nodeWasStopped = true;
+        cluster.node(node).pubsub.stop();
+        journal.history.channels().forEach(this::disrupted);
+    }
+
+    void startNode(int node, boolean newEngine) {
+        if (newEngine) {
+            cluster.replaceEngine(node);
+        } else {
+            cluster.node(node).pubsub.start();
+        }
+    }
+
+    private void disrupted(ChannelSpec channel) {
+        journal.channel(channel).lastDisruption = Instant.now();
+    }
+}

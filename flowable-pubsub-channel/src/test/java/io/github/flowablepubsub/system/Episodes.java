@@ -1,0 +1,218 @@
+package io.github.flowablepubsub.system;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Situations that take several steps in the right order, which random steps would rarely reach. Each has keys of its own. */
+final class Episodes {
+    private static final long BEYOND_TIME_TO_LIVE = ChannelSpec.SHORT_TIME_TO_LIVE.toMillis() + 250;
+
+    private final Script script;
+    private final Dice dice;
+    private final ChannelSpec channel;
+
+    Episodes(Script script) {
+        this.script = script;
+        this.dice = script.dice;
+        this.channel = script.channel;
+    }
+
+    /** One of those that the channel's options allow. Those that need a rare option are listed more than once. */
+    List<Step> some() {
+        List<Runnable> possible =
+                new ArrayList<>(List.of(this::stepsHang, this::outage, this::hookFails, this::largeBodies));
+        if (channel.afterCorrelation()) {
+            possible.addAll(List.of(this::stepsHang, this::publishedDuringPause));
+        } else {
+            possible.addAll(
+                    List.of(this::mistypedKeys, this::mistypedKeys, this::stepKeepsFailing, this::pauseDuringLongStep));
+        }
+        if (channel.deduplicates() && !channel.afterCorrelation()) {
+            possible.addAll(
+                    List.of(this::conflict, this::conflict, this::editIntoCorrection, this::editIntoCorrection));
+        } else if (channel.deduplicates() && channel.deadLetterTopic()) {
+            possible.add(this::conflict);
+        }
+        if (channel.expires()) {
+            possible.addAll(Collections.nCopies(3, this::receiversAppearDuringPause));
+        }
+        if (channel.waitsForParked()) {
+            possible.addAll(Collections.nCopies(channel.expires() ? 6 : 1, this::heldBackBehindParked));
+        }
+        if (channel.pauseAtBacklog() > 0) {
+            possible.addAll(Collections.nCopies(5, this::burstOverBacklogLimit));
+        }
+        dice.oneOf(possible).run();
+        return script.steps();
+    }
+
+    /** Without a cap, more steps hang than both nodes have connections for. */
+    private void stepsHang() {
+        List<Message> messages = new ArrayList<>(script.burst(channel.cap() > 0 ? 5 : 22, "ordered", Fault.HANGS));
+        if (dice.percent(30)) {
+            messages.set(0, Script.padded(messages.get(0), dice.oneOf(List.of(Content.LARGE, Content.HUGE))));
+        }
+        script.publish(messages);
+        script.await(Pacing.Situation.STEPS_HANG);
+        script.add(new Step.ProbeOtherChannels(channel));
+        script.release();
+    }
+
+    private void outage() {
+        Script meanwhile = new Script(channel, dice);
+        meanwhile.publish(script.burst(3, "ordered", Fault.NONE));
+        int roll = dice.between(1, 4);
+        if (roll <= 2) {
+            meanwhile.add(new Step.Redeploy(channel, dice.node()));
+        } else if (roll == 3) {
+            meanwhile.pause();
+        }
+        script.add(new Step.Outage(channel, meanwhile.steps()));
+        script.resume();
+        script.publish(script.burst(3, "ordered", Fault.NONE));
+    }
+
+    private void hookFails() {
+        String key = dice.newKey();
+        script.start(Receiver.SHIPPING, key);
+        script.publish(
+                script.message(key, "packed", Fault.HOOK_FAILS_ONCE),
+                script.message(key, "shipped", Fault.NONE),
+                script.message(key, "packed", Fault.NONE));
+    }
+
+    private void largeBodies() {
+        List<Message> messages = new ArrayList<>();
+        script.burst(4, "ordered", Fault.SLOW).forEach(message -> messages.add(Script.padded(message, Content.LARGE)));
+        messages.set(1, Script.padded(messages.get(1), Content.HUGE));
+        script.publish(messages);
+    }
+
+    /** The other node does not know of the pause yet, and goes on receiving. */
+    private void publishedDuringPause() {
+        script.pause();
+        script.publish(script.burst(4, "ordered", Fault.NONE));
+        script.elapse(700);
+        script.resume();
+    }
+
+    /** Each edited message is older than the one that already waits under the right key. */
+    private void mistypedKeys() {
+        List<Message> mistyped = new ArrayList<>(script.burst(3, "packed", Fault.NONE));
+        Message last = mistyped.get(2);
+        mistyped.set(2, new Message(last.name(), last.content().truncated(), Fault.NONE));
+        List<Message> successors = script.burst(3, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE);
+        script.publish(mistyped);
+        script.publish(successors);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        if (dice.percent(50)) {
+            script.repair(Step.Repair.Action.PARK, mistyped.get(0));
+            script.repair(Step.Repair.Action.PARK, mistyped.get(1));
+        }
+        if (dice.percent(60)) {
+            script.pause();
+        }
+        for (int i = 0; i < mistyped.size(); i++) {
+            Message message = mistyped.get(i);
+            script.edit(
+                    message,
+                    message.content().corrected(successors.get(i).content().key()));
+        }
+        script.startReceiversOf(successors);
+        script.resume();
+    }
+
+    private void stepKeepsFailing() {
+        String key = dice.newKey();
+        Message failing = script.message(key, "packed", Fault.KEEPS_FAILING);
+        script.start(Receiver.SHIPPING, key);
+        script.publish(failing, script.message(key, "shipped", Fault.NONE), script.message(key, "ordered", Fault.NONE));
+        script.elapse(300);
+        script.release();
+        script.repair(dice.oneOf(List.of(Step.Repair.Action.values())), failing);
+    }
+
+    private void pauseDuringLongStep() {
+        script.publish(script.burst(1, "ordered", Fault.HANGS_THEN_FAILS_ONCE));
+        script.await(Pacing.Situation.STEPS_HANG);
+        script.add(new Step.ProbeOtherChannels(channel));
+        script.await(Pacing.Situation.LONG_STEP_MARKED);
+        script.pause();
+        script.release();
+        script.elapse(150);
+        script.resume();
+    }
+
+    private void conflict() {
+        Message first = script.message(dice.newKey(), "ordered", Fault.NONE);
+        Message second = script.message(first.content().labelled(dice.newMessageName()));
+        script.publish(first);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        script.publish(second, script.message(first.content()));
+        if (!channel.afterCorrelation()) {
+            script.await(Pacing.Situation.NOTHING_OPEN);
+            Content corrected = second.content().corrected(first.content().key());
+            script.edit(
+                    second,
+                    dice.oneOf(
+                            List.of(second.content(), second.content(), corrected, corrected.withRef(second.name()))));
+        }
+    }
+
+    /** The publisher has sent a correction, and the operator, who does not know, makes the same one. */
+    private void editIntoCorrection() {
+        Message mistyped = script.message(dice.newKey(), "paid", Fault.NONE);
+        Content corrected = mistyped.content().corrected(dice.newKey());
+        Message correction = script.message(dice.percent(60) ? corrected : corrected.withRef(corrected.label()));
+        script.startReceiversOf(List.of(correction));
+        script.publish(mistyped);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        script.publish(correction);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        script.repair(Step.Repair.Action.RETRY, correction);
+        script.repair(Step.Repair.Action.PARK, mistyped);
+        script.edit(mistyped, correction.content());
+    }
+
+    /** They appear after the original expiry, and the backlog then drains more slowly than the time to live allows. */
+    private void receiversAppearDuringPause() {
+        List<Message> early = script.burst(channel.cap() > 0 ? 6 : 14, "paid", Fault.HANGS);
+        script.publish(early);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        script.pause();
+        script.elapse(ChannelSpec.SHORT_TIME_TO_LIVE.toMillis());
+        script.startReceiversOf(early);
+        script.resume();
+        script.elapse(BEYOND_TIME_TO_LIVE);
+        script.release();
+    }
+
+    private void heldBackBehindParked() {
+        String key = dice.newKey();
+        Message parked = script.message(key, "packed", Fault.NONE);
+        script.publish(parked);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        script.repair(Step.Repair.Action.PARK, parked);
+        script.publish(script.message(key, "paid", Fault.NONE));
+        script.elapse(channel.expires() ? BEYOND_TIME_TO_LIVE : 100);
+        switch (dice.between(1, 3)) {
+            case 1 -> script.repair(Step.Repair.Action.DISCARD, parked);
+            case 2 -> script.edit(parked, parked.content().corrected(dice.newKey()));
+            default -> {
+                script.start(Receiver.SHIPPING, key);
+                script.repair(Step.Repair.Action.RETRY, parked);
+            }
+        }
+        script.elapse(300);
+        script.start(Receiver.BILLING, key);
+    }
+
+    /** Half the limit stays without a receiver, so the backlog never falls below half again. */
+    private void burstOverBacklogLimit() {
+        script.publish(script.burst(channel.pauseAtBacklog() / 2, "paid", Fault.NONE));
+        script.publish(script.burst(channel.pauseAtBacklog(), "ordered", Fault.HANGS));
+        script.await(Pacing.Situation.BACKPRESSURE);
+        script.release();
+    }
+}

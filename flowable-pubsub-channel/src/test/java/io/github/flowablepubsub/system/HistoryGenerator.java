@@ -1,0 +1,68 @@
+package io.github.flowablepubsub.system;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Makes a history from a seed. Each channel gets a script of {@link Episodes} and one of random steps, and the nodes get one of restarts.
+ * The scripts are interleaved at random, so that features meet in ways that no episode spells out.
+ */
+final class HistoryGenerator {
+    private final long seed;
+    private final Dice dice;
+
+    private HistoryGenerator(long seed) {
+        this.seed = seed;
+        this.dice = new Dice(seed);
+    }
+
+    static History generate(long seed) {
+        return new HistoryGenerator(seed).history();
+    }
+
+    private History history() {
+        List<ChannelSpec> channels = List.of(channel("a", false), channel("b", true), channel("c", dice.percent(30)));
+        List<List<Step>> scripts = new ArrayList<>();
+        for (ChannelSpec channel : channels) {
+            scripts.add(new Episodes(new Script(channel, dice)).some());
+            scripts.add(new RandomSteps(new Script(channel, dice)).some());
+        }
+        if (dice.percent(35)) {
+            int node = dice.node();
+            scripts.add(List.of(new Step.StopNode(node), new Step.StartNode(node, dice.percent(12))));
+        }
+        return new History(seed, channels, interleave(scripts));
+    }
+
+    private ChannelSpec channel(String name, boolean afterCorrelation) {
+        boolean buffers = !afterCorrelation;
+        boolean expires = buffers && dice.percent(35);
+        return new ChannelSpec(
+                History.prefix(seed) + name,
+                afterCorrelation,
+                /* orderingKeys= */ dice.percent(65),
+                /* deadLetterTopic= */ dice.percent(afterCorrelation ? 65 : 20),
+                /* strict= */ buffers && dice.percent(40),
+                /* waitsForParked= */ buffers && dice.percent(40),
+                /* deduplicationKey= */ dice.oneOf(List.of("none", "none", "attribute:ref", "payload:ref")),
+                /* cap= */ dice.oneOf(List.of(0, 0, 0, 1, 2)),
+                /* streams= */ dice.percent(afterCorrelation ? 50 : 20) ? 2 : 1,
+                /* pauseAtBacklog= */ buffers && dice.percent(15) ? 8 : 0,
+                expires,
+                /* discardsExpired= */ expires && dice.percent(50),
+                /* givesUp= */ buffers && dice.percent(60));
+    }
+
+    /** Keeps the order within each script; all such interleavings are equally likely. */
+    private List<Step> interleave(List<List<Step>> scripts) {
+        List<Deque<Step>> turns = new ArrayList<>();
+        for (List<Step> script : scripts) {
+            turns.addAll(Collections.nCopies(script.size(), new ArrayDeque<>(script)));
+        }
+        dice.shuffle(turns);
+        return turns.stream().map(Deque::removeFirst).toList();
+    }
+}

@@ -1,0 +1,93 @@
+package io.github.flowablepubsub.system;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The model: all that is known about one run of a history. Only the test's thread uses it. */
+final class Journal {
+    /** A step, how long after the start it began, and what came of it. */
+    record Played(Step step, Duration at, List<String> notes) {}
+
+    final History history;
+    final List<Played> played = new ArrayList<>();
+
+    /** A stop may interrupt steps, which the next node rightly takes for the death of a node. */
+    boolean nodeWasStopped;
+
+    private final Instant start = Instant.now();
+    private final Map<ChannelSpec, ChannelFacts> channels = new LinkedHashMap<>();
+    private final Map<String, Span> instanceStarts = new HashMap<>();
+    private final Set<Violation> violations = new LinkedHashSet<>();
+
+    Journal(History history) {
+        this.history = history;
+        history.channels().forEach(spec -> channels.put(spec, new ChannelFacts(spec)));
+    }
+
+    ChannelFacts channel(ChannelSpec spec) {
+        return Objects.requireNonNull(channels.get(spec));
+    }
+
+    List<ChannelFacts> channels() {
+        return List.copyOf(channels.values());
+    }
+
+    List<MessageFacts> messages() {
+        return channels.values().stream()
+                .flatMap(channel -> channel.messages.stream())
+                .toList();
+    }
+
+    MessageFacts facts(Message message) {
+        return messages().stream()
+                .filter(facts -> facts.message.equals(message))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A name for a message that is not part of the history. */
+    String newProbeName() {
+        return History.prefix(history.seed()) + "probe" + messages().size();
+    }
+
+    void instanceStarted(Receiver receiver, String key, Span span) {
+        instanceStarts.put(receiver + key, span);
+    }
+
+    Span instanceStart(Receiver receiver, String key) {
+        return receiver == Receiver.INTAKE ? Span.ALWAYS : instanceStarts.getOrDefault(receiver + key, Span.NEVER);
+    }
+
+    Span receiverStart(Content content) {
+        return instanceStart(content.receiver(), content.key());
+    }
+
+    boolean hasReceiver(Content content) {
+        return !receiverStart(content).equals(Span.NEVER);
+    }
+
+    void begin(Step step) {
+        played.add(new Played(step, Duration.between(start, Instant.now()), new ArrayList<>()));
+    }
+
+    /** Adds to the current step's line in the report. */
+    void note(String outcome) {
+        played.get(played.size() - 1).notes().add(outcome);
+    }
+
+    void report(Violation violation) {
+        violations.add(violation);
+    }
+
+    List<Violation> violations() {
+        return List.copyOf(violations);
+    }
+}

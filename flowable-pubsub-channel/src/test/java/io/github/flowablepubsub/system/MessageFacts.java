@@ -1,0 +1,99 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What the test did to one message, and what it has seen of it. Times are bounds, so that a slow machine proves less, never more. */
+final class MessageFacts {
+    final ChannelFacts channel;
+    final Message message;
+    final String id;
+    final Instant published;
+
+    /** Differs from the message's after an edit. */
+    Content content;
+
+    /** As last seen; null while it has none. */
+    @Nullable
+    Row row;
+
+    /** When it was first seen with a row, or an edit gave it its present key. */
+    Instant inLaneBy = Instant.MAX;
+
+    /** The last retry or edit. */
+    Span reopened = Span.ALWAYS;
+
+    /** Its time to live began at this time or later, pauses aside. */
+    Instant timeToLiveFrom;
+
+    /** Whether the expiry that its row shows has been checked. */
+    boolean expiryChecked;
+
+    /** An operator has retried or edited it while it was parked as a conflict, and so wants it delivered. */
+    boolean conflictAccepted;
+
+    boolean parkedByOperator;
+    boolean discardedByOperator;
+    boolean deadLettered;
+
+    MessageFacts(ChannelFacts channel, Message message, String id, Instant published) {
+        this.channel = channel;
+        this.message = message;
+        this.id = id;
+        this.published = published;
+        this.content = message.content();
+        this.timeToLiveFrom = published;
+    }
+
+    boolean is(MessageState state) {
+        return row != null && row.state() == state;
+    }
+
+    boolean is(MessageState state, Reason reason) {
+        return row != null && row.state() == state && row.reason() == reason;
+    }
+
+    boolean wasEdited() {
+        return !content.equals(message.content());
+    }
+
+    /** The key that it was published with, which is its ordering key. */
+    String publishedKey() {
+        return message.content().key();
+    }
+
+    /** The older messages with its present key, oldest first. An unreadable message has no key. */
+    List<MessageFacts> predecessors() {
+        return channel.messages.subList(0, channel.messages.indexOf(this)).stream()
+                .filter(older -> content.readable()
+                        && older.content.readable()
+                        && older.content.key().equals(content.key()))
+                .toList();
+    }
+
+    /** The other messages that have, or had, this deduplication key. */
+    List<MessageFacts> rivalsFor(String ref) {
+        return channel.messages.stream()
+                .filter(other -> channel.spec.deduplicates() && !other.equals(this))
+                .filter(other -> other.content.ref().equals(ref)
+                        || other.message.content().ref().equals(ref))
+                .toList();
+    }
+
+    boolean hasRivals() {
+        return !rivalsFor(message.content().ref()).isEmpty();
+    }
+
+    Violation violation(String what) {
+        return new Violation(channel.spec, Set.copyOf(List.of(publishedKey(), content.key())), this + " " + what);
+    }
+
+    @Override
+    public String toString() {
+        return message.name() + " (" + content + ", " + (row == null ? "no row" : row) + ")";
+    }
+}

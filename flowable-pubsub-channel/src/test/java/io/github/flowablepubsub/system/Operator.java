@@ -1,0 +1,141 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RepairResult;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Pauses channels and repairs messages through one node. The journal learns only of what the node has confirmed. */
+final class Operator {
+    private static final String ACTOR = "operator";
+    private static final String WHY = "system test";
+    private static final int TRIES = 3;
+
+    private final Driver driver;
+    private final Journal journal;
+    private final PubSubInboxService inbox;
+
+    Operator(Driver driver, PubSubInboxService inbox) {
+        this.driver = driver;
+        this.journal = driver.journal;
+        this.inbox = inbox;
+    }
+
+    void pause(ChannelSpec spec, ChannelPause.Scope scope) {
+        ChannelFacts channel = journal.channel(spec);
+        if (!channel.isPaused()) {
+            inbox.pause(spec.id(), scope, ACTOR, WHY);
+            channel.pauses.add(new ChannelFacts.Paused(Instant.now(), Instant.MAX));
+        }
+    }
+
+    void resume(ChannelSpec spec) {
+        ChannelFacts channel = journal.channel(spec);
+        channel.currentPause().ifPresent(pause -> {
+            channel.pauses.set(channel.pauses.indexOf(pause), new ChannelFacts.Paused(pause.from(), Instant.now()));
+            if (!inbox.resume(spec.id(), ACTOR, WHY)) {
+                journal.report(channel.violation("had lost its pause"));
+            }
+        });
+    }
+
+    void retry(Message message) {
+        MessageFacts facts = journal.facts(message);
+        Instant begin = Instant.now();
+        if (change(facts, Set.of(MessageState.PARKED, MessageState.WAITING), seen -> inbox.retry(seen, ACTOR))
+                instanceof RepairResult.Done) {
+            reopened(facts, begin);
+        }
+    }
+
+    void park(Message message) {
+        MessageFacts facts = journal.facts(message);
+        if (change(facts, Set.of(MessageState.OPEN, MessageState.WAITING), seen -> inbox.park(seen, ACTOR, WHY))
+                instanceof RepairResult.Done) {
+            facts.parkedByOperator = true;
+        }
+    }
+
+    void discard(Message message) {
+        MessageFacts facts = journal.facts(message);
+        Set<MessageState> unfinished = Set.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED);
+        if (change(facts, unfinished, seen -> inbox.discard(seen, ACTOR, WHY)) instanceof RepairResult.Done) {
+            facts.discardedByOperator = true;
+        }
+    }
+
+    void edit(Message message, Content into) {
+        MessageFacts facts = journal.facts(message);
+        if (mayHang(facts.channel, into.key())) {
+            journal.note("skipped");
+            return;
+        }
+        Instant begin = Instant.now();
+        RepairResult result = change(
+                facts,
+                Set.of(MessageState.PARKED, MessageState.WAITING),
+                seen -> inbox.editAndRetry(seen, into.bytes(), message.attributes(into), ACTOR, WHY));
+        if (result instanceof RepairResult.Done) {
+            if (!facts.content.readable() || !facts.content.key().equals(into.key())) {
+                facts.inLaneBy = Instant.now();
+            }
+            facts.content = into;
+            reopened(facts, begin);
+        } else if (result instanceof RepairResult.Refused refused) {
+            journal.report(facts.violation("could not be edited: " + refused.why()));
+        }
+    }
+
+    private static void reopened(MessageFacts facts, Instant begin) {
+        facts.reopened = new Span(begin, Instant.now());
+        facts.timeToLiveFrom = begin;
+        facts.conflictAccepted |= facts.is(MessageState.PARKED, Reason.DUPLICATE_CONFLICT);
+        facts.expiryChecked = false;
+        facts.parkedByOperator = false;
+    }
+
+    /** Null if the message is in none of these states. */
+    private @Nullable RepairResult change(
+            MessageFacts facts, Set<MessageState> from, Function<InboxMessage.Seen, RepairResult> change) {
+        RepairResult result = null;
+        for (int tries = 0; tries < TRIES && (tries == 0 || result instanceof RepairResult.NotAsSeen); tries++) {
+            driver.observer.observe();
+            InboxMessage row =
+                    facts.row == null ? null : inbox.get(facts.row.id()).orElseThrow();
+            if (row == null || !from.contains(row.state()) || mayHang(facts.channel, facts.content.key())) {
+                journal.note("skipped");
+                return null;
+            }
+            List<MessageFacts> heldBack = heldBackBehind(facts);
+            Instant begin = Instant.now();
+            result = change.apply(row.seen());
+            journal.note(row.state() + ": " + result.getClass().getSimpleName());
+            if (result instanceof RepairResult.Done) {
+                heldBack.forEach(successor -> successor.timeToLiveFrom = begin);
+            }
+        }
+        return result;
+    }
+
+    /** Those that can't go on before this message is repaired. Their time to live restarts when they are released. */
+    private static List<MessageFacts> heldBackBehind(MessageFacts parked) {
+        return parked.channel.messages.stream()
+                .filter(message -> parked.channel.spec.waitsForParked() && parked.is(MessageState.PARKED))
+                .filter(message -> message.is(MessageState.WAITING, Reason.HELD_BACK)
+                        && message.predecessors().contains(parked))
+                .toList();
+    }
+
+    /** A repair would wait five seconds for the key's lock, and then do nothing. */
+    private boolean mayHang(ChannelFacts channel, String key) {
+        return driver.cluster.application.setToHang(channel.spec).stream()
+                .anyMatch(message -> message.content().key().equals(key));
+    }
+}

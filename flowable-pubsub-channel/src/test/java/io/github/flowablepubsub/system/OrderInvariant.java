@@ -1,0 +1,94 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.MessageState;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Of a key's messages that had a receiver, the oldest went first, and one at a time. A message has overtaken an older one if that was
+ * certainly in its way before its own delivery can have begun. So late arrivals, which the guarantees exclude, never count.
+ */
+final class OrderInvariant {
+    private final Journal journal;
+    private final Application application;
+
+    OrderInvariant(Journal journal, Application application) {
+        this.journal = journal;
+        this.application = application;
+    }
+
+    void check(List<DeliveryLedger.Entry> deliveries) {
+        // The last entry of each message: any earlier ones are writes that survived a rollback, and are reported as
+        // such.
+        List<String> ids =
+                deliveries.stream().map(DeliveryLedger.Entry::messageId).toList();
+        List<MessageFacts> delivered = journal.messages().stream()
+                .filter(message -> message.is(MessageState.DONE))
+                .sorted(Comparator.comparingInt(message -> ids.lastIndexOf(message.id)))
+                .toList();
+        Map<String, Instant> keyBusyUntil = new HashMap<>();
+        for (int i = 0; i < delivered.size(); i++) {
+            MessageFacts message = delivered.get(i);
+            Instant begin = earliestDelivery(message, keyBusyUntil.getOrDefault(message.content.key(), Instant.MIN));
+            for (MessageFacts older : message.predecessors()) {
+                if (!delivered.subList(0, i).contains(older) && wasInTheWay(older, message, begin)) {
+                    journal.report(overtaking(message, older));
+                }
+            }
+            keyBusyUntil.put(message.content.key(), application.lastReturn(message.id));
+        }
+        // A closed engine loses its locks while its steps may still run.
+        if (!journal.nodeWasStopped) {
+            application
+                    .overlappingKeys()
+                    .forEach(key -> journal.report(new Violation(
+                            null, Set.of(key), "two messages of key " + key + " were delivered at once")));
+        }
+    }
+
+    private static Violation overtaking(MessageFacts message, MessageFacts older) {
+        Set<String> keys = Set.copyOf(List.of(message.publishedKey(), older.publishedKey(), message.content.key()));
+        return new Violation(message.channel.spec, keys, message + " overtook the older " + older);
+    }
+
+    private Instant earliestDelivery(MessageFacts message, Instant keyBusyUntil) {
+        Instant earliest = Span.latest(message.published, message.reopened.begin(), keyBusyUntil);
+        // A transaction that began before the pause may still find a receiver that was started in it.
+        for (ChannelFacts.Paused pause : message.channel.pauses) {
+            if (pause.from().isBefore(earliest)) {
+                earliest = Span.latest(earliest, pause.until());
+            }
+        }
+        return Span.latest(earliest, journal.receiverStart(message.content).begin());
+    }
+
+    private boolean wasInTheWay(MessageFacts older, MessageFacts message, Instant begin) {
+        ChannelSpec channel = message.channel.spec;
+        if (channel.afterCorrelation()) {
+            return arrivesFirst(older, message);
+        } else if (older.row == null || older.is(MessageState.DISCARDED)) {
+            return false;
+        }
+        boolean inLane = arrivesFirst(older, message) || older.inLaneBy.isBefore(begin);
+        boolean receiverOrStrict = channel.strict()
+                || older.content.receiver() == message.content.receiver()
+                || journal.receiverStart(older.content).end().isBefore(begin);
+        boolean notPassedAsParked = channel.waitsForParked()
+                || (!older.is(MessageState.PARKED) && older.reopened.end().isBefore(begin));
+        return inLane && receiverOrStrict && notPassedAsParked;
+    }
+
+    /** Whether Pub/Sub's ordering key puts it first. A duplicate or a dead letter is skipped, and a redelivery may still store it later. */
+    private static boolean arrivesFirst(MessageFacts older, MessageFacts message) {
+        return older.channel.spec.orderingKeys()
+                && !older.wasEdited()
+                && message.message.content().readable()
+                && older.publishedKey().equals(message.publishedKey())
+                && !older.deadLettered
+                && !older.hasRivals();
+    }
+}

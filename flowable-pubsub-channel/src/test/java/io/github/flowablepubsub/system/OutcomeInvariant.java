@@ -1,0 +1,210 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.server.SubscriptionStats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Every message is delivered once, or waits, is parked, discarded or dead-lettered for a reason that is true. */
+final class OutcomeInvariant {
+    /** The database rounds its times. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(5);
+
+    private final Cluster cluster;
+    private final Journal journal;
+    private final LogLines log;
+
+    OutcomeInvariant(Cluster cluster, Journal journal, LogLines log) {
+        this.cluster = cluster;
+        this.journal = journal;
+        this.log = log;
+    }
+
+    /** Checks what later steps would hide: a retry erases an expiry, and a fault excuses all nacks after it. */
+    void checkMeanwhile(ChannelFacts channel, Instant now) {
+        for (MessageFacts message : channel.messages) {
+            if (hasExpired(message) && !message.expiryChecked) {
+                message.expiryChecked = true;
+                checkExpiry(message, now);
+            }
+        }
+        if (channel.spec.afterCorrelation()
+                && cluster.server.stats(channel.spec.key()).nacks() > 0
+                && channel.messages.stream().noneMatch(this::mayBeNacked)
+                && !logged(channel, Reason.INFRASTRUCTURE_FAILED.name())) {
+            journal.report(channel.violation("nacked messages although none had a fault"));
+        }
+    }
+
+    private static boolean hasExpired(MessageFacts message) {
+        return message.is(MessageState.PARKED, Reason.NO_MATCH)
+                || (message.is(MessageState.DISCARDED, Reason.NO_MATCH) && !message.discardedByOperator);
+    }
+
+    private void checkExpiry(MessageFacts message, Instant seen) {
+        Duration timeToLive = message.channel.spec.timeToLive().minus(CLOCK_TOLERANCE);
+        Instant earliest = message.timeToLiveFrom.plus(timeToLive);
+        for (ChannelFacts.Paused pause : message.channel.pauses) {
+            if (pause.from().isBefore(earliest)) {
+                earliest = pause.until().equals(Instant.MAX)
+                        ? Instant.MAX
+                        : Span.latest(earliest, pause.until().plus(timeToLive));
+            }
+        }
+        if (journal.receiverStart(message.content).end().isBefore(earliest)) {
+            journal.report(message.violation("expired although its receiver was there in time"));
+        } else if (seen.isBefore(earliest)) {
+            journal.report(message.violation("expired early: time paused or behind a parked message must not count"));
+        }
+    }
+
+    /** What is still on its way, or waits for no true reason. Empty once the system has come to rest. */
+    List<Violation> unsettled() {
+        List<Violation> found = new ArrayList<>();
+        for (ChannelFacts channel : journal.channels()) {
+            SubscriptionStats stats = cluster.server.stats(channel.spec.key());
+            if (stats.unacked() > 0 && !channel.mayBeAtBacklog()) {
+                found.add(channel.violation("leaves messages in Pub/Sub, with " + channel.count(MessageState.WAITING)
+                        + " rows waiting: " + stats));
+            }
+            for (MessageFacts message : channel.messages) {
+                if (message.is(MessageState.OPEN)) {
+                    found.add(message.violation("stays open"));
+                } else if (message.is(MessageState.WAITING) && !waitsRightly(message)) {
+                    found.add(message.violation("waits for no true reason"));
+                } else if (message.row == null
+                        && !message.deadLettered
+                        && !isDuplicate(message)
+                        && !(channel.mayBeAtBacklog() && stats.unacked() > 0)) {
+                    found.add(message.violation("is neither stored, dead-lettered nor a duplicate"));
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean waitsRightly(MessageFacts message) {
+        ChannelSpec channel = message.channel.spec;
+        if (message.is(MessageState.WAITING, Reason.NO_MATCH)) {
+            return !journal.hasReceiver(message.content) && !channel.expires();
+        }
+        return message.is(MessageState.WAITING, Reason.HELD_BACK)
+                && message.predecessors().stream()
+                        .anyMatch(older -> older.is(MessageState.WAITING)
+                                ? channel.strict() || older.content.event().equals(message.content.event())
+                                : older.is(MessageState.PARKED) && channel.waitsForParked());
+    }
+
+    private static boolean isDuplicate(MessageFacts message) {
+        return message.rivalsFor(message.content.ref()).stream()
+                .anyMatch(other -> other.row != null
+                        && (other.content.equals(message.content)
+                                || other.message.content().equals(message.content)));
+    }
+
+    /** Checks the final outcomes. */
+    void check(List<DeliveryLedger.Entry> deliveries) {
+        for (ChannelFacts channel : journal.channels()) {
+            Map<String, MessageFacts> deliveredContents = new HashMap<>();
+            for (MessageFacts message : channel.messages) {
+                checkDeliveries(
+                        message,
+                        deliveries.stream()
+                                .filter(entry -> entry.messageId().equals(message.id))
+                                .toList());
+                checkReason(message);
+                MessageFacts same =
+                        message.is(MessageState.DONE) ? deliveredContents.put(message.content.label(), message) : null;
+                if (same != null && channel.spec.deduplicates()) {
+                    journal.report(message.violation(
+                            "was delivered although " + same + " has the same body and deduplication key"));
+                }
+            }
+            if (!journal.nodeWasStopped && logged(channel, "The node died")) {
+                journal.report(channel.violation("recorded \"The node died\", but no node was stopped"));
+            }
+        }
+    }
+
+    private void checkDeliveries(MessageFacts message, List<DeliveryLedger.Entry> deliveries) {
+        if (deliveries.size() != (message.is(MessageState.DONE) ? 1 : 0)) {
+            journal.report(message.violation("has " + deliveries.size() + " committed writes of its step"));
+        } else if (deliveries.stream().anyMatch(entry -> !entry.label().equals(message.content.label()))) {
+            journal.report(message.violation("was delivered with other content: " + deliveries));
+        }
+    }
+
+    private void checkReason(MessageFacts message) {
+        if (message.deadLettered && !mayBeNacked(message)) {
+            journal.report(message.violation("was dead-lettered without a fault of its key"));
+        }
+        if ((message.discardedByOperator && !message.is(MessageState.DISCARDED))
+                || (message.parkedByOperator && !message.discardedByOperator && !message.is(MessageState.PARKED))) {
+            journal.report(message.violation("did not stay where the operator put it"));
+        } else if (message.is(MessageState.PARKED) && !isParkedRightly(message)) {
+            journal.report(message.violation("is parked for no true reason"));
+        } else if (message.is(MessageState.DISCARDED) && !isDiscardedRightly(message)) {
+            journal.report(message.violation("was discarded for no true reason"));
+        }
+    }
+
+    private static boolean isDiscardedRightly(MessageFacts message) {
+        return message.discardedByOperator
+                || (hasExpired(message)
+                        ? message.channel.spec.discardsExpired()
+                        : message.wasEdited() && isDuplicate(message));
+    }
+
+    private boolean isParkedRightly(MessageFacts message) {
+        Reason reason = Objects.requireNonNull(message.row).reason();
+        ChannelSpec channel = message.channel.spec;
+        return reason != null
+                && switch (reason) {
+                    case NO_MATCH -> !channel.discardsExpired(); // its time was checked when it was first seen
+                    case PARKED_BY_OPERATOR -> message.parkedByOperator;
+                    case UNREADABLE -> !message.content.readable();
+                    case DUPLICATE_CONFLICT ->
+                        !message.rivalsFor(message.content.ref()).isEmpty() && !message.conflictAccepted;
+                    case PROCESS_FAILED ->
+                        channel.givesUp()
+                                && (journal.nodeWasStopped
+                                        || cluster.application
+                                                .lastFailure(message.id)
+                                                .isAfter(message.reopened.begin()));
+                    default -> false;
+                };
+    }
+
+    /** Whether it may lose delivery attempts. A nack also brings back the later messages of the ordering key, so the whole key counts. */
+    private boolean mayBeNacked(MessageFacts message) {
+        ChannelFacts channel = message.channel;
+        List<MessageFacts> ofKey = channel.messages.stream()
+                .filter(other -> other.publishedKey().equals(message.publishedKey()))
+                .toList();
+        if (channel.lastDisruption.isAfter(ofKey.get(0).published)
+                || ofKey.stream().anyMatch(other -> other.message.fault() == Fault.HOOK_FAILS_ONCE)) {
+            return true;
+        }
+        boolean competeForKey = ofKey.size() > 1 && !channel.spec.orderingKeys();
+        return channel.spec.afterCorrelation()
+                && (competeForKey || ofKey.stream().anyMatch(this::mayBeRejected));
+    }
+
+    private boolean mayBeRejected(MessageFacts message) {
+        return message.message.fault().failsStep()
+                || message.hasRivals()
+                || journal.receiverStart(message.content).end().isAfter(message.published);
+    }
+
+    private boolean logged(ChannelFacts channel, String text) {
+        return log.all().stream()
+                .anyMatch(line -> line.contains("channel " + channel.spec.key()) && line.contains(text));
+    }
+}

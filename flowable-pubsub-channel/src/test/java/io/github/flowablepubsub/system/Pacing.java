@@ -1,0 +1,95 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+/** Waits a bounded time for a situation on one channel. Other steps may have made it impossible, so a timeout is no failure. */
+final class Pacing {
+    enum Situation {
+        /** Every message is stored and has had a delivery attempt. */
+        NOTHING_OPEN,
+        /** As many steps hang as are going to. */
+        STEPS_HANG,
+        /** A step has run so long that its row is marked. */
+        LONG_STEP_MARKED,
+        /** The nodes have stopped pulling. */
+        BACKPRESSURE
+    }
+
+    /** Longer than a node takes to add workers. */
+    private static final Duration STEADY = Duration.ofMillis(250);
+
+    private final Driver driver;
+    private final ChannelFacts channel;
+
+    Pacing(Driver driver, ChannelFacts channel) {
+        this.driver = driver;
+        this.channel = channel;
+    }
+
+    void elapse(Duration time) {
+        Instant end = channel.lastStep.plus(time);
+        within(time, () -> Instant.now().isAfter(end));
+    }
+
+    void await(Situation situation) {
+        if (channel.isPaused()) {
+            return;
+        }
+        switch (situation) {
+            case NOTHING_OPEN ->
+                within(Duration.ofMillis(700), () -> channel.messages.stream().allMatch(Pacing::hasHadItsTurn));
+            case STEPS_HANG -> awaitSteadyHanging();
+            case LONG_STEP_MARKED ->
+                within(
+                        Duration.ofMillis(2200),
+                        () -> nothingToHang()
+                                || channel.messages.stream()
+                                        .anyMatch(message -> message.is(MessageState.OPEN, Reason.IN_WORK)));
+            case BACKPRESSURE ->
+                within(
+                        Duration.ofMillis(3200),
+                        () -> nothingToHang()
+                                || driver.cluster
+                                                .server
+                                                .stats(channel.spec.key())
+                                                .openStreams()
+                                        == 0);
+        }
+    }
+
+    private static boolean hasHadItsTurn(MessageFacts message) {
+        if (message.row == null) {
+            return message.hasRivals() || message.deadLettered;
+        }
+        return !message.is(MessageState.OPEN) || message.is(MessageState.OPEN, Reason.PROCESS_FAILED);
+    }
+
+    private boolean nothingToHang() {
+        return driver.cluster.application.setToHang(channel.spec).isEmpty();
+    }
+
+    private int hangingSteps() {
+        return driver.cluster.application.hangingSteps(channel.spec);
+    }
+
+    private void awaitSteadyHanging() {
+        within(Duration.ofSeconds(1), () -> nothingToHang() || hangingSteps() > 0);
+        int all = driver.cluster.application.setToHang(channel.spec).size();
+        boolean growing = true;
+        while (growing && hangingSteps() < all) {
+            int before = hangingSteps();
+            growing = driver.observer.await(STEADY, () -> hangingSteps() > before);
+        }
+        driver.journal.note(hangingSteps() + " hang");
+    }
+
+    private void within(Duration timeout, BooleanSupplier condition) {
+        if (!driver.observer.await(timeout, condition)) {
+            driver.journal.note("gave up");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.github.flowablepubsub.system;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/** The time of a call. It took effect not before {@code begin}, and not after {@code end}. */
+record Span(Instant begin, Instant end) {
+    static final Span ALWAYS = new Span(Instant.MIN, Instant.MIN);
+    static final Span NEVER = new Span(Instant.MAX, Instant.MAX);
+
+    static Span of(Runnable call) {
+        Instant begin = Instant.now();
+        call.run();
+        return new Span(begin, Instant.now());
+    }
+
+    static Instant latest(Instant... times) {
+        return Collections.max(List.of(times));
+    }
+}

@@ -1,0 +1,185 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.ChannelPause;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a history. A step that does not apply when its turn comes, such as the edit of a delivered message, does nothing. The steps
+ * named {@code Await} give up silently: they make a situation likely, and no invariant depends on them.
+ */
+interface Step {
+    void playOn(Driver driver);
+
+    /** Null for a step that concerns all channels. */
+    default @Nullable ChannelSpec channel() {
+        return null;
+    }
+
+    /** Empty for a step that concerns all keys. */
+    default List<String> keys() {
+        return List.of();
+    }
+
+    private static List<String> keysOf(List<Message> messages) {
+        return messages.stream().map(message -> message.content().key()).toList();
+    }
+
+    private static String abbreviated(List<Message> messages) {
+        int shown = Math.min(4, messages.size());
+        return messages.subList(0, shown)
+                + (messages.size() > shown ? " and " + (messages.size() - shown) + " more" : "");
+    }
+
+    record Publish(ChannelSpec channel, List<Message> messages) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            messages.forEach(message -> driver.publish(channel, message));
+        }
+
+        @Override
+        public List<String> keys() {
+            return keysOf(messages);
+        }
+
+        @Override
+        public String toString() {
+            return "Publish[channel=" + channel + ", " + abbreviated(messages) + "]";
+        }
+    }
+
+    record StartInstances(ChannelSpec channel, Receiver receiver, List<String> keys, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            keys.forEach(key -> driver.startInstance(receiver, key, node));
+        }
+    }
+
+    /** Ends the hanging and the failing of these messages. */
+    record Release(ChannelSpec channel, List<Message> messages) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            messages.forEach(driver.cluster.application::release);
+        }
+
+        @Override
+        public List<String> keys() {
+            return keysOf(messages);
+        }
+
+        @Override
+        public String toString() {
+            return "Release[channel=" + channel + ", " + abbreviated(messages) + "]";
+        }
+    }
+
+    /** Checks {@link ProgressInvariant}. */
+    record ProbeOtherChannels(ChannelSpec channel) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            new ProgressInvariant(driver).checkBeside(channel);
+        }
+    }
+
+    record Pause(ChannelSpec channel, ChannelPause.Scope scope, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.operator(node).pause(channel, scope);
+        }
+    }
+
+    record Resume(ChannelSpec channel, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.operator(node).resume(channel);
+        }
+    }
+
+    record Edit(ChannelSpec channel, Message message, Content into, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.operator(node).edit(message, into);
+        }
+
+        @Override
+        public List<String> keys() {
+            return List.of(message.content().key(), into.key());
+        }
+    }
+
+    record Repair(ChannelSpec channel, Action action, Message message, int node) implements Step {
+        enum Action {
+            RETRY,
+            PARK,
+            DISCARD
+        }
+
+        @Override
+        public void playOn(Driver driver) {
+            Operator operator = driver.operator(node);
+            switch (action) {
+                case RETRY -> operator.retry(message);
+                case PARK -> operator.park(message);
+                case DISCARD -> operator.discard(message);
+            }
+        }
+
+        @Override
+        public List<String> keys() {
+            return List.of(message.content().key());
+        }
+    }
+
+    /** Pub/Sub delivers the outstanding messages again, and perhaps the acked ones too. */
+    record Redeliver(ChannelSpec channel, boolean acked) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.redeliver(channel, acked);
+        }
+    }
+
+    record Redeploy(ChannelSpec channel, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.redeploy(channel, node);
+        }
+    }
+
+    /** Pub/Sub refuses the channel's streams, and these steps happen while the clients back off. */
+    record Outage(ChannelSpec channel, List<Step> meanwhile) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.duringOutage(channel, () -> meanwhile.forEach(step -> step.playOn(driver)));
+        }
+    }
+
+    record StopNode(int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.stopNode(node);
+        }
+    }
+
+    record StartNode(int node, boolean newEngine) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.startNode(node, newEngine);
+        }
+    }
+
+    /** Lets time pass since the channel's previous step. What other channels did meanwhile counts. */
+    record Elapse(ChannelSpec channel, long millis) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.pacing(channel).elapse(Duration.ofMillis(millis));
+        }
+    }
+
+    record Await(ChannelSpec channel, Pacing.Situation situation) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.pacing(channel).await(situation);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.github.flowablepubsub.system;
+
+import com.google.common.base.Throwables;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Plays generated histories on two nodes, stops the faults, and checks {@link OutcomeInvariant}, {@link OrderInvariant}, {@link
+ * ProgressInvariant} and {@link IdleInvariant}. A seed fixes the steps but not the threads' timing, so a race may need several replays.
+ *
+ * <ul>
+ *   <li>{@code -Dsystem.seed=S}: the first seed
+ *   <li>{@code -Dsystem.histories=N}: how many consecutive seeds; one if only a seed is given
+ *   <li>{@code -Dsystem.database=POSTGRES}: in place of H2
+ *   <li>{@code -Dsystem.timeout=SECONDS}: how long to wait for what must happen
+ * </ul>
+ */
+@Tag("once")
+@Tag("extended")
+class SystemTest {
+    private static final int DEFAULT_HISTORIES = 30;
+
+    private final TestDatabase database = TestDatabase.valueOf(System.getProperty("system.database", "H2"));
+
+    /** Shared by the histories, because building engines takes longer than playing one. */
+    private @Nullable Cluster cluster;
+
+    @TestFactory
+    Stream<DynamicTest> theGuaranteesHoldWhenFeaturesMeet() {
+        long first = Long.getLong("system.seed", 1);
+        int histories =
+                Integer.getInteger("system.histories", Long.getLong("system.seed") == null ? DEFAULT_HISTORIES : 1);
+        return LongStream.range(first, first + histories)
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> play(seed)));
+    }
+
+    private void play(long seed) {
+        if (cluster == null) {
+            cluster = new Cluster(database.create());
+        }
+        History history = HistoryGenerator.generate(seed);
+        Journal journal = new Journal(history);
+        try (HistoryRun run = new HistoryRun(cluster, journal)) {
+            // A call may block for as long as steps hang, for example when they have taken all connections.
+            Assertions.assertTimeoutPreemptively(Observer.TIMEOUT.multipliedBy(5), run::play);
+        } catch (RuntimeException | AssertionError e) {
+            journal.report(
+                    Violation.ofCluster("the history could not be played: " + Throwables.getStackTraceAsString(e)));
+        }
+        if (!journal.violations().isEmpty()) {
+            // What went wrong may have damaged the nodes, and must not fail the next seed.
+            closeCluster();
+            throw new AssertionError(FailureReport.of(journal, database));
+        }
+    }
+
+    @AfterEach
+    void closeCluster() {
+        Cluster closing = cluster;
+        cluster = null;
+        if (closing != null) {
+            closing.close();
+        }
+    }
+}
