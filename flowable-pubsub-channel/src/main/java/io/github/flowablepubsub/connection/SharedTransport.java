@@ -30,11 +30,11 @@ final class SharedTransport {
         return credentials == null ? NoCredentialsProvider.create() : FixedCredentialsProvider.create(credentials);
     }
 
-    synchronized boolean tryReserve(int more) {
-        if (retired || (streams > 0 && streams + more > MAX_STREAMS)) {
+    synchronized boolean tryReserve() {
+        if (retired || streams == MAX_STREAMS) {
             return false;
         }
-        streams += more;
+        streams++;
         return true;
     }
 
@@ -43,18 +43,17 @@ final class SharedTransport {
         retired = true;
     }
 
-    private synchronized void release(int fewer) {
-        streams -= fewer;
+    private synchronized void release() {
+        streams--;
         if (streams == 0) {
             retired = true;
             context.getBackgroundResources().forEach(BackgroundResource::shutdownNow);
         }
     }
 
-    /** Returns one subscriber's view of the connection. Shutting it down releases the streams that were reserved for it. */
-    TransportLease lease(int reserved, List<ClientInterceptor> interceptors) {
+    /** Returns one subscriber's view of the connection. Shutting it down releases the stream that was reserved for it. */
+    TransportLease lease(List<ClientInterceptor> interceptors) {
         var transport = (GrpcTransportChannel) Objects.requireNonNull(context.getTransportChannel());
-        return new TransportLease(
-                ClientInterceptors.intercept(transport.getChannel(), interceptors), () -> release(reserved));
+        return new TransportLease(ClientInterceptors.intercept(transport.getChannel(), interceptors), this::release);
     }
 }

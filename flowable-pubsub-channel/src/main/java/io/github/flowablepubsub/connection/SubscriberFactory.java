@@ -47,28 +47,53 @@ public final class SubscriberFactory {
      */
     public record Built(Subscriber subscriber, Runnable retireConnection, Runnable refuseStreams) {}
 
-    /** Builds a subscriber with so many threads that call the receiver; 0 for a receiver that never blocks, and can use the shared thread */
-    public Built build(
+    /**
+     * What all streams of one subscription are built with.
+     *
+     * @param flowControl the client library's limits for each stream
+     * @param ownThreads threads that call the receivers; 0 for receivers that never block, and can use the node's shared thread
+     */
+    public record Source(
             PubSubConnection connection,
             String subscription,
             ConsumerSettings settings,
             FlowControlSettings flowControl,
             List<ClientInterceptor> interceptors,
-            int ownThreads,
-            MessageReceiver receiver)
-            throws IOException {
+            int ownThreads) {}
+
+    /**
+     * Builds one subscriber with a single stream for each receiver. The client library queues an ordering key for each stream on its own,
+     * and would not tell a receiver of several streams which one a message came from.
+     */
+    public List<Built> build(Source source, List<MessageReceiver> receivers) throws IOException {
+        ScheduledExecutorService threads =
+                source.ownThreads() == 0 ? callbacks : executor("pubsub-deliver-%d", source.ownThreads());
+        List<Built> built = new ArrayList<>();
+        try {
+            for (MessageReceiver receiver : receivers) {
+                built.add(build(source, receiver, threads));
+            }
+            return built;
+        } catch (IOException | RuntimeException | Error e) {
+            built.forEach(unstarted -> unstarted.subscriber().stopAsync()); // releases their connections
+            throw e;
+        }
+    }
+
+    private Built build(Source source, MessageReceiver receiver, ScheduledExecutorService threads) throws IOException {
+        PubSubConnection connection = source.connection();
         Subscriber.Builder builder = connection
-                .subscriberBuilder(subscription, settings, receiver, stopTimeout)
-                .setFlowControlSettings(flowControl)
+                .subscriberBuilder(source.subscription(), source.settings(), receiver, stopTimeout)
+                .setParallelPullCount(1)
+                .setFlowControlSettings(source.flowControl())
                 .setSystemExecutorProvider(FixedExecutorProvider.create(background))
-                .setExecutorProvider(FixedExecutorProvider.create(
-                        ownThreads == 0 ? callbacks : executor("pubsub-deliver-%d", ownThreads)));
-        List<ClientInterceptor> all = new ArrayList<>(interceptors);
+                .setExecutorProvider(FixedExecutorProvider.create(threads));
+        List<ClientInterceptor> all = new ArrayList<>(source.interceptors());
         if (connection.emulatorHost() != null) {
             all.add(new EmulatorKeepAlive(background)); // next to the client: the others see real responses only
         }
-        SharedTransport transport = reserve(connection, settings.parallelPullCount());
-        TransportLease lease = transport.lease(settings.parallelPullCount(), all);
+        SharedTransport transport = reserve(connection);
+        TransportLease lease = transport.lease(all);
         try {
             Subscriber subscriber = builder.setChannelProvider(
                             FixedTransportChannelProvider.create(GrpcTransportChannel.create(lease)))
@@ -99,12 +124,12 @@ public final class SubscriberFactory {
         }
     }
 
-    private SharedTransport reserve(PubSubConnection connection, int streams) throws IOException {
+    private SharedTransport reserve(PubSubConnection connection) throws IOException {
         var slot = newest.computeIfAbsent(connection, any -> new AtomicReference<>());
         // A lock for each endpoint and identity: finding credentials may take long.
         synchronized (slot) {
             SharedTransport transport = slot.get();
-            while (transport == null || !transport.tryReserve(streams)) {
+            while (transport == null || !transport.tryReserve()) {
                 transport = new SharedTransport(connection.connect(FixedExecutorProvider.create(background)));
                 slot.set(transport);
             }

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
+import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.PubSubConnection;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,21 +144,25 @@ final class ChannelConsumer {
             condition = new Condition(State.CONNECTING, Instant.now(), null);
         }
         intake.resume(this::restartAndNackAll);
-        PullSession started = new PullSession(subscription, connection(), this::subscriberFor);
+        PullSession started = new PullSession(subscription, connection(), this::subscribersFor);
         session = started;
         started.start();
     }
 
-    private SubscriberFactory.Built subscriberFor(PullSession pulling) throws IOException {
-        return shared.subscribers()
-                .build(
-                        pulling.connection,
-                        subscription,
-                        channel.config().consumer(),
-                        flow.clientLimits(),
-                        List.of(pulling.streams, flow),
-                        deliveryThreads(),
-                        (message, reply) -> receive(pulling, message, reply));
+    private List<SubscriberFactory.Built> subscribersFor(PullSession pulling) throws IOException {
+        ConsumerSettings settings = channel.config().consumer();
+        List<MessageReceiver> receivers = Stream.generate(NackedKeys::new)
+                .limit(settings.parallelPullCount())
+                .<MessageReceiver>map(nackedKeys -> (message, reply) -> receive(pulling, nackedKeys, message, reply))
+                .toList();
+        var source = new SubscriberFactory.Source(
+                pulling.connection,
+                subscription,
+                settings,
+                flow.clientLimits(),
+                List.of(pulling.streams, flow),
+                deliveryThreads());
+        return shared.subscribers().build(source, receivers);
     }
 
     private PubSubConnection connection() {
@@ -177,7 +184,7 @@ final class ChannelConsumer {
         return cap == 0 ? threads : Math.min(threads, cap);
     }
 
-    private void receive(PullSession from, PubsubMessage message, AckReplyConsumer reply) {
+    private void receive(PullSession from, NackedKeys nackedKeys, PubsubMessage message, AckReplyConsumer reply) {
         progress = inHand.getAndIncrement() == 0 ? Instant.now() : progress;
         from.outstanding.incrementAndGet();
         int size = message.getSerializedSize();
@@ -187,7 +194,8 @@ final class ChannelConsumer {
                 () -> answered(from, size),
                 new AtomicBoolean(),
                 new KeyReader(shared.reader(), null),
-                from);
+                from,
+                nackedKeys);
         if (!from.isAbandoned()) {
             stalls.received(message.getPublishTime());
             intake.add(received);
@@ -321,7 +329,7 @@ final class ChannelConsumer {
         long end = System.nanoTime() + shared.stopTimeout().toNanos();
         for (PullSession stopping : sessions) {
             try {
-                stopping.awaitStopped(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+                stopping.awaitStopped(end);
             } catch (TimeoutException | IllegalStateException e) {
                 log.warn("The subscriber of channel {} did not end cleanly: {}", channel.id(), e.toString());
             }

@@ -118,9 +118,8 @@ abstract class MessageIntake {
 
     /** Nacks those that are not answered yet, and keeps later messages of their ordering keys from overtaking them. */
     final void nackInOrder(List<Received> messages) {
-        messages.stream()
-                .filter(received -> !received.answered().get())
-                .forEach(received -> received.session().nackedKeys.add(received.message()));
+        messages.stream().filter(received -> !received.answered().get()).forEach(received -> received.nackedKeys()
+                .add(received.message()));
         nackUnanswered(messages);
     }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The ordering keys of which one subscriber has nacked a message. The subscriber may already hold later messages of such a key. Each is
+ * The ordering keys of which a message of one stream was nacked. The stream may already hold later messages of such a key. Each is
  * nacked once, because it must not overtake; Pub/Sub then redelivers all of them in order. Thread safe.
  */
 final class NackedKeys {

@@ -1,62 +1,65 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.api.core.ApiService;
+import com.google.cloud.pubsub.v1.Subscriber;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscriber of the client library, from its start until its last message is answered. A consumer starts a new session after each
+ * The client library's subscribers for one subscription, from their start until their last message is answered. A consumer starts a new session after each
  * pause or failure. Thread safe.
  */
 final class PullSession {
 
     final PubSubConnection connection;
     final PullStreams streams;
-    final NackedKeys nackedKeys = new NackedKeys();
 
     /** Messages that were handed to the intake and are not answered yet. */
     final AtomicInteger outstanding = new AtomicInteger();
 
-    private final SubscriberFactory.Built client;
+    private final List<SubscriberFactory.Built> clients;
     private volatile boolean abandoned;
 
-    /** Builds the subscriber of a session, whose interceptors and receiver refer to that session. */
+    /** Builds the subscribers of a session, whose interceptors and receivers refer to that session. */
     interface ClientBuilder {
-        SubscriberFactory.Built build(PullSession session) throws IOException;
+        List<SubscriberFactory.Built> build(PullSession session) throws IOException;
     }
 
     PullSession(String subscription, PubSubConnection connection, ClientBuilder builder) throws IOException {
         this.connection = connection;
         this.streams = new PullStreams(subscription);
-        this.client = builder.build(this);
+        this.clients = builder.build(this);
     }
 
     void start() {
-        var unused = client.subscriber().startAsync();
+        clients.forEach(client -> client.subscriber().startAsync());
     }
 
-    /** Returns why the subscriber has ended for good; null while it runs. */
+    /** Returns why a subscriber has ended for good; null while all run. */
     @Nullable
     Throwable failure() {
-        return client.subscriber().state() == ApiService.State.FAILED
-                ? client.subscriber().failureCause()
-                : null;
+        return clients.stream()
+                .map(SubscriberFactory.Built::subscriber)
+                .filter(subscriber -> subscriber.state() == ApiService.State.FAILED)
+                .map(Subscriber::failureCause)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Makes later subscribers use a new connection, because this one is dead. */
     void retireConnection() {
-        client.retireConnection().run();
+        clients.forEach(client -> client.retireConnection().run());
     }
 
     /** Stops pulling. The subscriber keeps extending the leases of its messages, so that they lose no delivery attempt. */
     void drain() {
-        client.refuseStreams().run();
+        clients.forEach(client -> client.refuseStreams().run());
         streams.finish();
     }
 
@@ -81,10 +84,13 @@ final class PullSession {
     }
 
     void stop() {
-        var unused = client.subscriber().stopAsync();
+        clients.forEach(client -> client.subscriber().stopAsync());
     }
 
-    void awaitStopped(Duration timeout) throws TimeoutException {
-        client.subscriber().awaitTerminated(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    /** Waits until the subscribers have ended, at most until this {@code System.nanoTime()}. */
+    void awaitStopped(long deadline) throws TimeoutException {
+        for (SubscriberFactory.Built client : clients) {
+            client.subscriber().awaitTerminated(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+        }
     }
 }

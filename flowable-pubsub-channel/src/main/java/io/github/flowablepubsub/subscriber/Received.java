@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * @param onAnswer runs when it is acked or nacked
  * @param keys keeps the filter's verdict while storing is retried
- * @param session the subscriber that brought it
+ * @param session the session that brought it
+ * @param nackedKeys those of the stream that brought it
  */
 record Received(
         PubsubMessage message,
@@ -18,7 +19,8 @@ record Received(
         Runnable onAnswer,
         AtomicBoolean answered,
         KeyReader keys,
-        PullSession session) {
+        PullSession session,
+        NackedKeys nackedKeys) {
 
     void ack() {
         if (answered.compareAndSet(false, true)) {
@@ -43,6 +45,6 @@ record Received(
 
     /** Returns whether an earlier message of its ordering key was nacked. Ask once, in the order of receipt. */
     boolean followsNacked() {
-        return session.nackedKeys.isSuccessor(message);
+        return nackedKeys.isSuccessor(message);
     }
 }

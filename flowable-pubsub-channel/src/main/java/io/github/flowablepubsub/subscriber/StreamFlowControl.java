@@ -50,16 +50,15 @@ final class StreamFlowControl implements ClientInterceptor {
     }
 
     /**
-     * Returns the limits for the client library, which stops reading above them. They leave room for all that the streams may bring, and
-     * matter only if a server ignores the streams' limits.
+     * Returns the limits of one stream for the client library, which stops reading above them. They leave room for all that the stream may
+     * bring, and matter only if a server ignores the limits of the first request.
      */
     FlowControlSettings clientLimits() {
         int streams = settings.parallelPullCount();
         long bytes = Math.min(settings.maxOutstandingBytes().bytes(), capacity.outstandingBytes());
         return FlowControlSettings.newBuilder()
-                .setMaxOutstandingElementCount(
-                        Math.min(settings.maxOutstandingMessages(), Integer.MAX_VALUE) + streams + SPARE_MESSAGES)
-                .setMaxOutstandingRequestBytes(bytes + streams * LARGEST_MESSAGE)
+                .setMaxOutstandingElementCount(settings.maxOutstandingMessages() / streams + SPARE_MESSAGES)
+                .setMaxOutstandingRequestBytes(bytes / streams + LARGEST_MESSAGE)
                 .build();
     }
 

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Later messages of a Pub/Sub ordering key do not overtake one that was nacked. */
 @Tag("once")
 @Tag("one-at-a-time")
-class HookOrderTest {
+class NackOrderTest {
 
     @Test
     void aStoreHookFailureDoesNotReorderAnOrderingKey() {
@@ -50,8 +52,37 @@ class HookOrderTest {
         }
     }
 
-    private static String publish(BillingLab lab, String text) {
+    /** Each stream has its own queue for a key, so copies from before and after a nack are handled side by side. */
+    @Test
+    void parallelStreamsKeepSuccessorsBehindAMessageWithoutAReceiver() {
+        try (BillingLab lab = new BillingLab()) {
+            lab.channel(
+                    "orders",
+                    BillingLab.DIRECT,
+                    "{'parallelPullCount': 4, 'maxConcurrentDeliveries': 1}",
+                    SubscriptionOptions.ordered());
+            lab.onStep("other", execution -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(40)));
+            List<String> orders = IntStream.range(0, 8).mapToObj(i -> "A-" + i).toList();
+            orders.stream().skip(1).forEach(lab::start);
+            IntStream.range(0, 100).forEach(i -> lab.start("other" + i));
+            orders.forEach(order -> publish(lab, order, "successors", "paid"));
+            IntStream.range(0, 100).forEach(i -> publish(lab, "other" + i, "other" + i % 4, "paid"));
+            soon().atMost(Duration.ofMinutes(1)).until(() -> lab.billed.size() >= 100);
+
+            lab.start("A-0");
+
+            soon().until(() -> lab.stats("orders").unacked() == 0);
+            assertThat(lab.billed.stream().filter(line -> line.startsWith("A-")).map(line -> line.substring(0, 3)))
+                    .isEqualTo(orders);
+        }
+    }
+
+    private static String publish(BillingLab lab, String order, String orderingKey, String text) {
         return lab.server.publish(
-                "orders", ByteString.copyFromUtf8(BillingLab.body("paid", "A-1", text)), Map.of(), "A-1");
+                "orders", ByteString.copyFromUtf8(BillingLab.body("paid", order, text)), Map.of(), orderingKey);
+    }
+
+    private static String publish(BillingLab lab, String text) {
+        return publish(lab, "A-1", "A-1", text);
     }
 }
