@@ -8,6 +8,7 @@ import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.store.Triggered;
 import java.util.function.BooleanSupplier;
 
 /** Says that a message was delivered, and does nothing: what is left is the cost of the inbox itself. */
@@ -30,6 +31,6 @@ final class Nothing extends Correlator {
     public Outcome correlate(
             RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
-        return Outcome.DELIVERED;
+        return new Outcome.Delivered(Triggered.NONE);
     }
 }

@@ -81,7 +81,7 @@ final class BpmnMessageRoute extends Route {
     }
 
     @Override
-    Outcome noMatch() {
+    Outcome.Undelivered noMatch() {
         String message = "message " + target.messageName() + " of process " + target.processDefinitionKey();
         if (variable != null) {
             return Outcome.noMatch(
@@ -89,7 +89,7 @@ final class BpmnMessageRoute extends Route {
                             + variable.type() + ",",
                     awaited());
         }
-        return new Outcome(
+        return Outcome.undelivered(
                 Reason.NO_CORRELATION_VALUE,
                 "Event " + event.getEventKey() + " has no "
                         + (parameters.isEmpty()

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
@@ -68,7 +69,7 @@ public class Correlator {
      * @param isNext asked after the look-up, so that it sees every subscription that the look-up saw
      * @param beforeDelivery runs before the claim check, receivers or the app's event consumers are called: a failure after it comes
      *     from there
-     * @return what happened; nothing was changed unless its reason is null
+     * @return what happened; nothing was changed unless it is {@link Outcome.Delivered}
      * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
      */
     public Outcome correlate(
@@ -76,7 +77,7 @@ public class Correlator {
         return tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
             Found found = findOrLookAgain(channel, message);
             if (!isNext.getAsBoolean()) {
-                return Outcome.NOT_NEXT;
+                return new Outcome.NotNext();
             }
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
@@ -108,8 +109,8 @@ public class Correlator {
      * @param unclaimed its events that no process or case receives; only where the app has consumers of its own
      * @param rejection what becomes of the message when it can't be delivered now, else null
      */
-    private record Found(List<Delivery> deliveries, List<Route> unclaimed, @Nullable Outcome rejection) {
-        Found(Outcome rejection) {
+    private record Found(List<Delivery> deliveries, List<Route> unclaimed, @Nullable Undelivered rejection) {
+        Found(Undelivered rejection) {
             this(List.of(), List.of(), rejection);
         }
     }
@@ -121,15 +122,15 @@ public class Correlator {
     private Found find(RegisteredChannel channel, ReadResult reading) {
         if (reading instanceof ReadResult.Events events) {
             Found found = find(events.events(), channel.config());
-            Outcome rejection = found.rejection();
+            Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
         } else if (reading instanceof ReadResult.UnknownEvent unknown) {
             return new Found(Outcome.unknownEvent(unknown.eventKey()));
         } else if (reading instanceof ReadResult.Unreadable unreadable) {
-            return new Found(new Outcome(Reason.UNREADABLE, unreadable.error()));
+            return new Found(Outcome.undelivered(Reason.UNREADABLE, unreadable.error()));
         }
-        return new Found(new Outcome(Reason.FILTERED, ""));
+        return new Found(Outcome.undelivered(Reason.FILTERED, ""));
     }
 
     private Found find(List<EventInstance> events, ChannelConfig channel) {
@@ -139,7 +140,7 @@ public class Correlator {
             Route route = route(event, channel);
             String obstacle = route.obstacle();
             if (obstacle != null) {
-                return new Found(new Outcome(Reason.UNREADABLE, obstacle));
+                return new Found(Outcome.undelivered(Reason.UNREADABLE, obstacle));
             }
             List<EventSubscription> matches = route.find();
             if (matches.isEmpty() && appConsumers().isEmpty()) {
@@ -150,7 +151,7 @@ public class Correlator {
             Cardinality cardinality = channel.policy(event.getEventKey()).cardinality();
             ReceiverSelection choice = ReceiverSelection.of(matches, cardinality, receivers::definition);
             if (!choice.ambiguous().isEmpty()) {
-                return new Found(new Outcome(Reason.AMBIGUOUS, choice.describe(receivers::details)));
+                return new Found(Outcome.undelivered(Reason.AMBIGUOUS, choice.describe(receivers::details)));
             }
             choice.chosen().forEach(to -> deliveries.add(new Delivery(route, to)));
         }
@@ -181,17 +182,17 @@ public class Correlator {
                         .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private Outcome unsentRequest(Delivery delivery) {
+    private Undelivered unsentRequest(Delivery delivery) {
         String detail = "Its receiver has not sent its request yet: "
                 + receivers.details(delivery.to()).describe()
                 + ". The message is delivered when the task's send job succeeds";
-        return new Outcome(Reason.NO_MATCH, detail, delivery.route().awaited(), true, Triggered.NONE);
+        return new Undelivered(Reason.NO_MATCH, detail, delivery.route().awaited(), true);
     }
 
     /** All or none: the others wait, too. */
-    private Outcome suspended(Delivery delivery, int count) {
+    private Undelivered suspended(Delivery delivery, int count) {
         String others = count == 1 ? "" : "; " + (count - 1) + " more receivers get the message with it";
-        return new Outcome(
+        return Outcome.undelivered(
                 Reason.SUSPENDED,
                 (Receivers.execution(delivery.to()) == null ? "A process definition" : "A receiver") + " is suspended: "
                         + receivers.details(delivery.to()).describe() + others
@@ -240,8 +241,8 @@ public class Correlator {
             moved |= tellApp(route.event);
         }
         return moved
-                ? Outcome.delivered(new Triggered(List.copyOf(triggered)))
-                : new Outcome(Reason.UNIQUE_INSTANCE_EXISTS, "");
+                ? new Outcome.Delivered(new Triggered(List.copyOf(triggered)))
+                : Outcome.undelivered(Reason.UNIQUE_INSTANCE_EXISTS, "");
     }
 
     /**

@@ -7,59 +7,54 @@ import io.github.flowablepubsub.store.Triggered;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What happened when a message was correlated.
- *
- * @param reason why it was not delivered; null when every receiver that the cardinality allows was moved
- * @param detail for whoever has to deal with it
- * @param awaited what wakes it if it waits; null when it was not looked up, or need not wait
- * @param receiverPending its receiver is there but not ready, so the message does not expire
- */
+/** What an attempt to deliver a message came to. */
 @Internal
-public record Outcome(
-        @Nullable Reason reason,
-        String detail,
-        @Nullable MatchKeys awaited,
-        boolean receiverPending,
-        Triggered triggered) {
+public sealed interface Outcome {
 
-    /** Nothing was done, because an older message of its key goes first. */
-    public static final Outcome NOT_NEXT = new Outcome(Reason.HELD_BACK, "an older message of its key goes first");
+    /** Every receiver that the cardinality allows was triggered. */
+    record Delivered(Triggered receivers) implements Outcome {}
 
-    /** Every receiver that the cardinality allows was moved. */
-    public static final Outcome DELIVERED = new Outcome(null, "", null);
+    /** Nothing was done, because an older message of the key goes first. */
+    record NotNext() implements Outcome {}
 
-    public Outcome(@Nullable Reason reason, String detail, @Nullable MatchKeys awaited) {
-        this(reason, detail, awaited, false, Triggered.NONE);
+    /**
+     * No receiver was triggered.
+     *
+     * @param detail the cause, for an operator
+     * @param awaited what wakes the message if it waits; null if it was not looked up, or need not wait
+     * @param receiverPending its receiver exists but is not ready, so the message does not expire
+     */
+    record Undelivered(Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending)
+            implements Outcome {
+
+        Undelivered withHint(String hint) {
+            return new Undelivered(reason, detail + ". " + hint, awaited, receiverPending);
+        }
     }
 
-    /** Of a message that does not wait. */
-    public Outcome(Reason reason, String detail) {
-        this(reason, detail, null);
+    /** Returns the outcome of a message that does not wait for a receiver. */
+    static Undelivered undelivered(Reason reason, String detail) {
+        return undelivered(reason, detail, null);
+    }
+
+    static Undelivered undelivered(Reason reason, String detail, @Nullable MatchKeys awaited) {
+        return new Undelivered(reason, detail, awaited, false);
     }
 
     /**
-     * No subscription matches.
+     * Returns the outcome of a message that no subscription matches.
      *
-     * @param what one would be for, such as {@code event orderDone}
+     * @param what describes the missing subscription, such as {@code event orderDone}
      */
-    public static Outcome noMatch(String what, @Nullable MatchKeys awaited) {
-        return new Outcome(Reason.NO_MATCH, "No subscription for " + what + " that matches", awaited);
+    static Undelivered noMatch(String what, @Nullable MatchKeys awaited) {
+        return undelivered(Reason.NO_MATCH, "No subscription for " + what + " that matches", awaited);
     }
 
-    /** The event registry has no definition of this event yet. */
-    public static Outcome unknownEvent(String eventKey) {
-        return new Outcome(
+    /** Returns the outcome of a message whose event has no definition yet. */
+    static Undelivered unknownEvent(String eventKey) {
+        return undelivered(
                 Reason.NO_EVENT_DEFINITION,
                 "The event registry has no event definition with key " + eventKey,
                 new MatchKeys(eventKey, Set.of(MatchKeys.ANY)));
-    }
-
-    Outcome withHint(String hint) {
-        return new Outcome(reason, detail + ". " + hint, awaited, receiverPending, triggered);
-    }
-
-    static Outcome delivered(Triggered receivers) {
-        return new Outcome(null, "", null, false, receivers);
     }
 }

@@ -52,12 +52,12 @@ final class RegistryRoute extends Route {
     }
 
     @Override
-    Outcome noMatch() {
+    Outcome.Undelivered noMatch() {
         Set<String> missing = new LinkedHashSet<>(parameters);
         missing.removeAll(MessageKeys.correlationValues(event).keySet());
         String without = "no value for correlation parameter " + String.join(", ", missing);
         if (!missing.isEmpty() && missing.size() == parameters.size()) {
-            return new Outcome(
+            return Outcome.undelivered(
                     Reason.NO_CORRELATION_VALUE,
                     "Event " + event.getEventKey() + " has " + without
                             + (uniqueStartWithoutKey

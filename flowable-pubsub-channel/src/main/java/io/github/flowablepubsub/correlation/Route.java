@@ -29,7 +29,7 @@ abstract class Route {
     abstract List<EventSubscription> find();
 
     /** What becomes of it when {@link #find} has found nobody. */
-    abstract Outcome noMatch();
+    abstract Outcome.Undelivered noMatch();
 
     /** What it waits for until there is a receiver, or until all are active. */
     abstract MatchKeys awaited();

@@ -6,7 +6,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.correlation.Outcome;
-import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -47,13 +47,19 @@ public final class Decision {
 
     /** Decides what becomes of a row. */
     public static RowChange decide(Outcome outcome, Facts facts, ChannelPolicy policy) {
-        Reason reason = outcome.reason();
-        if (reason == null) {
-            return RowChange.delivered(outcome.triggered());
+        if (outcome instanceof Outcome.Delivered delivered) {
+            return RowChange.delivered(delivered.receivers());
+        } else if (outcome instanceof Undelivered undelivered) {
+            return decide(undelivered, facts, policy);
         }
+        throw new IllegalArgumentException("A message that is not next keeps its row as it is");
+    }
+
+    private static RowChange decide(Undelivered outcome, Facts facts, ChannelPolicy policy) {
+        Reason reason = outcome.reason();
         return switch (reason) {
-            case UNIQUE_INSTANCE_EXISTS -> end(MessageState.DONE, reason);
-            case FILTERED -> end(MessageState.DISCARDED, reason);
+            case UNIQUE_INSTANCE_EXISTS -> RowChange.done(reason);
+            case FILTERED -> RowChange.discarded(reason, null);
             case NO_MATCH, NO_EVENT_DEFINITION ->
                 outcome.receiverPending()
                         ? waitForReceiver(outcome, facts, policy)
@@ -72,7 +78,7 @@ public final class Decision {
         };
     }
 
-    private static RowChange waitOrExpire(Outcome outcome, Reason reason, Facts facts, ChannelPolicy policy) {
+    private static RowChange waitOrExpire(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         OffsetDateTime expires = facts.expiresAt();
         MatchKeys awaited = outcome.awaited();
         if (awaited == null || !expires.isAfter(facts.now())) {
@@ -82,7 +88,7 @@ public final class Decision {
         boolean behindInstance = awaited.configurations().contains(MatchKeys.ANY_INSTANCE);
         OffsetDateTime look = behindInstance && nextLook(facts).isBefore(expires) ? nextLook(facts) : expires;
         String error = text(outcome.detail() + note(facts));
-        RowChange change = new RowChange(MessageState.WAITING, reason, look, expires, null, error);
+        RowChange change = RowChange.waiting(reason, look, expires, error);
         return alarm(change, look, facts, policy).awaiting(awaited);
     }
 
@@ -104,10 +110,9 @@ public final class Decision {
      * Without a time to live: it has found its receiver, and that is suspended or has yet to send its request. The look
      * about every hour is for changes that wake nobody.
      */
-    private static RowChange waitForReceiver(Outcome outcome, Facts facts, ChannelPolicy policy) {
+    private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextLook(facts);
-        RowChange change =
-                new RowChange(MessageState.WAITING, outcome.reason(), next, null, null, text(outcome.detail()));
+        RowChange change = RowChange.waiting(outcome.reason(), next, null, text(outcome.detail()));
         return alarm(change, next, facts, policy).awaiting(outcome.awaited());
     }
 
@@ -124,7 +129,7 @@ public final class Decision {
         OffsetDateTime since = Objects.requireNonNullElse(facts.row().failingSince(), facts.now());
         if (!since.plus(retry.giveUpAfter()).isAfter(facts.now())) {
             String detail = "Given up after " + retry.giveUpAfter() + ", failing since " + since + ": " + error;
-            return new RowChange(MessageState.PARKED, Reason.PROCESS_FAILED, null, null, since, text(detail));
+            return park(Reason.PROCESS_FAILED, detail).failingSince(since);
         }
         return retry(facts, retry, Reason.PROCESS_FAILED, since, error);
     }
@@ -132,7 +137,7 @@ public final class Decision {
     private static RowChange retry(
             Facts facts, RetryPolicy retry, Reason reason, @Nullable OffsetDateTime since, String error) {
         OffsetDateTime next = facts.now().plus(backOff(retry, facts.row().failures(), facts.jitter()));
-        return new RowChange(MessageState.OPEN, reason, next, facts.expiresAt(), since, text(error));
+        return RowChange.open(reason, next, facts.expiresAt(), text(error)).failingSince(since);
     }
 
     /** Exponential, capped, spread over the upper half so that rows that failed together do not come back together. */
@@ -143,24 +148,18 @@ public final class Decision {
     }
 
     private static RowChange park(Reason reason, String error) {
-        return new RowChange(MessageState.PARKED, reason, null, null, null, text(error));
+        return RowChange.parked(reason, text(error));
     }
 
     /** Nobody took it within its time to live. */
-    private static RowChange expired(Outcome outcome, Reason reason, Facts facts, ChannelPolicy policy) {
+    private static RowChange expired(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         String error = outcome.detail() + "; its time to live of "
                 + facts.timeToLive().duration() + " ended at " + facts.expiresAt() + note(facts)
                 + (reason == Reason.NO_MATCH ? ". " + facts.diagnosis().get() : "");
         OnNoMatch action = reason == Reason.NO_MATCH
                 ? policy.parking().onNoMatch()
                 : policy.parking().onUnknownEvent();
-        return action == OnNoMatch.DISCARD
-                ? new RowChange(MessageState.DISCARDED, reason, null, null, null, text(error))
-                : park(reason, error);
-    }
-
-    private static RowChange end(MessageState state, @Nullable Reason reason) {
-        return new RowChange(state, reason, null, null, null, null);
+        return action == OnNoMatch.DISCARD ? RowChange.discarded(reason, text(error)) : park(reason, error);
     }
 
     private static String text(String error) {

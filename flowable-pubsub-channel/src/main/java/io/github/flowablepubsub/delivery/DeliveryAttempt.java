@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.correlation.Receivers;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -150,7 +151,7 @@ public final class DeliveryAttempt {
                     : Outcome.noMatch("event " + event, null);
         }
         if (message.cleared()) {
-            return new Outcome(
+            return Outcome.undelivered(
                     Reason.UNREADABLE,
                     "The message was finished, and its body cleared after policy.retention.payload;"
                             + " to have it delivered, publish it again");
@@ -171,7 +172,9 @@ public final class DeliveryAttempt {
         Expiry expiry = new Expiry(session, message, channel.config());
         Decision.Facts facts = new Decision.Facts(
                 message,
-                result.reason() == null ? message.now() : expiry.end(), // a delivery needs no statements for it
+                result instanceof Outcome.Delivered
+                        ? message.now()
+                        : expiry.end(), // a delivery needs no statements for it
                 expiry.timeToLive(),
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.diagnose(session, channel, message));
@@ -248,26 +251,27 @@ public final class DeliveryAttempt {
     }
 
     /** Judges a failure whose transaction was rolled back. */
-    Outcome failure(Throwable failure) {
-        if (outcome != null && outcome.reason() == Reason.UNREADABLE) {
-            return outcome; // what made it unreadable also broke the transaction
+    Undelivered failure(Throwable failure) {
+        if (outcome instanceof Undelivered unreadable && unreadable.reason() == Reason.UNREADABLE) {
+            return unreadable; // what made it unreadable also broke the transaction
         }
         String error = describe(failure);
         if (judge.kind(failure) != FailureKind.PROCESS || (!matched && DatabaseFailures.isDatabasesFault(failure))) {
-            return new Outcome(Reason.INFRASTRUCTURE_FAILED, error);
+            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, error);
         }
         if (HookFailedException.isCauseOf(failure)) {
-            return new Outcome(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
+            return Outcome.undelivered(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
         }
         if (!matched && Causes.include(failure, LinkageError.class)) {
-            return new Outcome(
+            return Outcome.undelivered(
                     Reason.INFRASTRUCTURE_FAILED,
                     "The application's libraries do not fit together; check their versions: " + error);
         }
         String hint = DatabaseFailures.breaksConnection(failure) ? DatabaseFailures.TOO_LARGE + ": " : "";
         return matched || failure instanceof RunningDeliveries.DeliveryTimeoutException
-                ? new Outcome(Reason.PROCESS_FAILED, hint + error)
-                : new Outcome(Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
+                ? Outcome.undelivered(Reason.PROCESS_FAILED, hint + error)
+                : Outcome.undelivered(
+                        Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
     }
 
     /** First what everybody may read, then the exceptions' own messages; see {@link Reason#MESSAGES}. */

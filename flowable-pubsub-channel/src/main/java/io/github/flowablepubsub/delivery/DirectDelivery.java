@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
@@ -134,8 +135,8 @@ public record DirectDelivery(
                         && (collision || attempts.judge().isWorthAnotherTry(failure))) {
                     continue;
                 }
-                Outcome outcome = attempt.failure(failure);
-                rejected = new RejectedException(Objects.requireNonNull(outcome.reason()), outcome.detail());
+                Undelivered outcome = attempt.failure(failure);
+                rejected = new RejectedException(outcome.reason(), outcome.detail());
                 boolean database =
                         rejected.reason == Reason.INFRASTRUCTURE_FAILED || DatabaseFailures.breaksConnection(failure);
                 if (database && store.isAway()) {
@@ -183,8 +184,10 @@ public record DirectDelivery(
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }
         Outcome outcome = attempt.correlate(session, row, order);
-        if (outcome.equals(Outcome.NOT_NEXT) || outcome.receiverPending()) {
-            throw new RejectedException(Reason.HELD_BACK, outcome.detail());
+        if (outcome instanceof Outcome.NotNext) {
+            throw new RejectedException(Reason.HELD_BACK, "an older message of its key goes first");
+        } else if (outcome instanceof Undelivered undelivered && undelivered.receiverPending()) {
+            throw new RejectedException(Reason.HELD_BACK, undelivered.detail());
         }
         RowChange change = attempt.decide(session, row, outcome);
         if (change.state() != MessageState.DONE && change.reason() != Reason.FILTERED) {

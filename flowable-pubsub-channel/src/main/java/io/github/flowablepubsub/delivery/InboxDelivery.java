@@ -36,7 +36,7 @@ public final class InboxDelivery {
     /** Another node may hold the lane for a moment, only to see that the row is marked. */
     private static final int RECORD_TRIES = 5;
 
-    private static final Outcome NODE_DIED = new Outcome(
+    private static final Outcome NODE_DIED = Outcome.undelivered(
             Reason.IN_WORK,
             "The node died, or lost the database, while the process was at work" + Reason.MESSAGES + "none");
 
@@ -232,7 +232,7 @@ public final class InboxDelivery {
             }
         }
         Outcome outcome = attempt.correlate(session, row, order);
-        if (outcome.equals(Outcome.NOT_NEXT)) {
+        if (outcome instanceof Outcome.NotNext) {
             return leaveOpen(session, row);
         }
         return write(session, row, attempt, attempt.decide(session, row, outcome));

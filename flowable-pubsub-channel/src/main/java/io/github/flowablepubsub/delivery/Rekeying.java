@@ -5,7 +5,6 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
@@ -16,7 +15,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a row the keys that its message has with today's channel and event files: one that was stored without keys, or that an
@@ -48,12 +46,12 @@ public record Rekeying(MessageReader reader, MessageStore store) {
         String orderingKey = Strings.nullToEmpty(row.orderingKey());
         KeyReader.Result read = keys.read(channel, message, orderingKey);
         if (read.reading() instanceof ReadResult.Filtered) {
-            return rejected(MessageState.DISCARDED, Reason.FILTERED, null);
+            return new Rejected(RowChange.discarded(Reason.FILTERED, null));
         }
         if (read.reading() instanceof ReadResult.Unreadable unreadable
                 && read.keys().eventKey() == null) {
             // The filter has not passed it, and may be what fails.
-            return rejected(MessageState.PARKED, Reason.UNREADABLE, unreadable.error());
+            return new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()));
         }
         // Keys that differ each time they are read would move the row for ever.
         if (!write
@@ -76,9 +74,5 @@ public record Rekeying(MessageReader reader, MessageStore store) {
                 || !Objects.equals(row.correlationKey(), keys.correlationKey())
                 || !row.orderKey().equals(keys.orderKey())
                 || (row.dedupKey() == null && read.dedupKey() != null);
-    }
-
-    private static Rejected rejected(MessageState state, @Nullable Reason reason, @Nullable String error) {
-        return new Rejected(new RowChange(state, reason, null, null, null, error));
     }
 }

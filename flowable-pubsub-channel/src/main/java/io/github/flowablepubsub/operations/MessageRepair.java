@@ -70,12 +70,12 @@ public record MessageRepair(
 
     /** Opens a row as if it were new. What it waited for, or failed with, stays to be read until it is looked up. */
     static RowChange opened(InboxMessage row) {
-        return new RowChange(MessageState.OPEN, Reason.named(row.reason()), row.now(), row.expiresAt(), null, null);
+        return RowChange.open(Reason.named(row.reason()), row.now(), row.expiresAt(), null);
     }
 
     /** Discards a row. Its reason stays. */
     static RowChange discarded(InboxMessage row, @Nullable String error) {
-        return new RowChange(MessageState.DISCARDED, Reason.named(row.reason()), null, null, null, error);
+        return RowChange.discarded(Reason.named(row.reason()), error);
     }
 
     RepairResult retry(Seen seen, String actor, @Nullable String why, Duration patience) {
@@ -106,7 +106,7 @@ public record MessageRepair(
             // The guarded change comes first: it locks the row against a wake-up or another operator.
             // The message gets a full time to live, which one that keeps the reason HELD_BACK would not.
             Reason reason = row.heldBack() ? null : Reason.named(row.reason());
-            write(session, row, new RowChange(MessageState.OPEN, reason, row.now(), null, null, null), by);
+            write(session, row, RowChange.open(reason, row.now(), null, null), by);
             RowChange rejection = editor.apply(session, row, content, problem -> refused(row, problem));
             if (rejection != null) {
                 write(session, current(session, row), rejection, by);
@@ -152,7 +152,7 @@ public record MessageRepair(
             }
             // Its reason is lost, and with it the note that the error may quote the body.
             String error = error("Parked by hand: " + reason, Reason.withoutPayload(row.reason(), row.error()));
-            return new RowChange(MessageState.PARKED, Reason.PARKED_BY_OPERATOR, null, null, null, error);
+            return RowChange.parked(Reason.PARKED_BY_OPERATOR, error);
         };
         return change(seen, PATIENCE, action, MessageState.PARKED, parked, row -> {
             logged(row, "parked by " + by + ": " + reason);

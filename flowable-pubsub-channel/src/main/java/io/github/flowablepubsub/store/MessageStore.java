@@ -78,13 +78,11 @@ public final class MessageStore {
         /** For a single message that has a row: returns the change that ends it as a duplicate or parks it as a conflict, or null. */
         public @Nullable RowChange rejection() {
             if (fresh.isEmpty()) {
-                return new RowChange(
-                        MessageState.DISCARDED, null, null, null, null, "Duplicate of message " + duplicateIds.get(0));
+                return RowChange.discarded(null, "Duplicate of message " + duplicateIds.get(0));
             }
             NewMessage keyed = fresh.get(0);
-            return keyed.reason() == null
-                    ? null
-                    : new RowChange(MessageState.PARKED, keyed.reason(), null, null, null, keyed.error());
+            Reason conflict = keyed.reason();
+            return conflict == null ? null : RowChange.parked(conflict, keyed.error());
         }
     }
 

@@ -29,20 +29,6 @@ public record RowChange(
         @Nullable MatchKeys awaited,
         Triggered triggered) {
 
-    /** A change that triggers nobody. */
-    public RowChange(
-            MessageState state,
-            @Nullable Reason reason,
-            @Nullable OffsetDateTime nextAttempt,
-            @Nullable OffsetDateTime expiresAt,
-            @Nullable OffsetDateTime failedSince,
-            @Nullable String error,
-            @Nullable WaitTimes waiting,
-            boolean alarm,
-            @Nullable MatchKeys awaited) {
-        this(state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, awaited, Triggered.NONE);
-    }
-
     /**
      * Since when a row waits. It goes on while the row is looked at in vain, suspended receivers and failures of the
      * infrastructure included; a row that is repaired begins anew.
@@ -52,15 +38,50 @@ public record RowChange(
      */
     public record WaitTimes(OffsetDateTime since, @Nullable OffsetDateTime alarmedAt) {}
 
-    /** Of a row that does not wait. */
-    public RowChange(
+    public static RowChange delivered(Triggered receivers) {
+        return new RowChange(MessageState.DONE, null, null, null, null, null, null, false, null, receivers);
+    }
+
+    /** Finishes a message that needs no delivery. */
+    public static RowChange done(@Nullable Reason reason) {
+        return of(MessageState.DONE, reason, null, null, null);
+    }
+
+    public static RowChange discarded(@Nullable Reason reason, @Nullable String error) {
+        return of(MessageState.DISCARDED, reason, null, null, error);
+    }
+
+    public static RowChange parked(Reason reason, @Nullable String error) {
+        return of(MessageState.PARKED, reason, null, null, error);
+    }
+
+    public static RowChange waiting(
+            Reason reason,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
+            @Nullable String error) {
+        return of(MessageState.WAITING, reason, nextAttempt, expiresAt, error);
+    }
+
+    public static RowChange open(
+            @Nullable Reason reason,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
+            @Nullable String error) {
+        return of(MessageState.OPEN, reason, nextAttempt, expiresAt, error);
+    }
+
+    private static RowChange of(
             MessageState state,
             @Nullable Reason reason,
             @Nullable OffsetDateTime nextAttempt,
             @Nullable OffsetDateTime expiresAt,
-            @Nullable OffsetDateTime failedSince,
             @Nullable String error) {
-        this(state, reason, nextAttempt, expiresAt, failedSince, error, null, false, null, Triggered.NONE);
+        return new RowChange(state, reason, nextAttempt, expiresAt, null, error, null, false, null, Triggered.NONE);
+    }
+
+    public RowChange failingSince(@Nullable OffsetDateTime time) {
+        return new RowChange(state, reason, nextAttempt, expiresAt, time, error, waiting, alarm, awaited, triggered);
     }
 
     public RowChange at(OffsetDateTime time) {
@@ -76,9 +97,5 @@ public record RowChange(
     public RowChange awaiting(@Nullable MatchKeys other) {
         return new RowChange(
                 state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, other, triggered);
-    }
-
-    public static RowChange delivered(Triggered receivers) {
-        return new RowChange(MessageState.DONE, null, null, null, null, null, null, false, null, receivers);
     }
 }

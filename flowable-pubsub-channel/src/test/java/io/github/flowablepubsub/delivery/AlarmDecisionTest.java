@@ -11,6 +11,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
+import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
@@ -25,7 +26,8 @@ class AlarmDecisionTest {
     private static final OffsetDateTime EXPIRES = NOW.plusDays(3);
     private static final Outcome NO_MATCH = Outcome.noMatch("event e", new MatchKeys("e", Set.of()));
     private static final Outcome UNKNOWN = Outcome.unknownEvent("e");
-    private static final Outcome SUSPENDED = new Outcome(Reason.SUSPENDED, "suspended", new MatchKeys("e", Set.of()));
+    private static final Outcome SUSPENDED =
+            Outcome.undelivered(Reason.SUSPENDED, "suspended", new MatchKeys("e", Set.of()));
 
     private static RowChange decide(Outcome outcome, int attempts, @Nullable WaitTimes waiting, Duration alarmAfter) {
         ChannelPolicy policy = DecisionTest.policy(Map.of("policy.buffer.alarmAfter", alarmAfter));
@@ -82,12 +84,14 @@ class AlarmDecisionTest {
     @Test
     void onlyTheInfrastructureDoesNotEndTheWaiting() {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(9), null);
-        assertThat(decide(new Outcome(Reason.INFRASTRUCTURE_FAILED, "down"), since)
+        assertThat(decide(Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, "down"), since)
                         .waiting())
                 .isEqualTo(since);
-        assertThat(decide(new Outcome(Reason.PROCESS_FAILED, "boom"), since).waiting())
+        assertThat(decide(Outcome.undelivered(Reason.PROCESS_FAILED, "boom"), since)
+                        .waiting())
                 .isNull();
-        assertThat(decide(Outcome.DELIVERED, since).waiting()).isNull();
+        assertThat(decide(new Outcome.Delivered(Triggered.NONE), since).waiting())
+                .isNull();
         assertThat(decide(NO_MATCH, 0, since, Duration.ofMinutes(10)).waiting())
                 .as("repaired")
                 .isEqualTo(new WaitTimes(NOW, null));

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
+import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
@@ -31,7 +32,7 @@ class DecisionTest {
     private static final OffsetDateTime NOW = OffsetDateTime.parse("2026-12-01T12:00:00Z");
     private static final ChannelPolicy POLICY = policy(Map.of());
     private static final RetryPolicy RETRY = POLICY.retry();
-    private static final Outcome NO_MATCH = Outcome.noMatch("event e", new MatchKeys("e", Set.of()));
+    private static final Outcome.Undelivered NO_MATCH = Outcome.noMatch("event e", new MatchKeys("e", Set.of()));
 
     /** Of a channel whose file says nothing. */
     static ChannelPolicy policy(Map<String, ?> applicationDefaults) {
@@ -94,16 +95,16 @@ class DecisionTest {
 
     static Stream<Arguments> ends() {
         return Stream.of(
-                Arguments.of(Outcome.DELIVERED, MessageState.DONE, null),
+                Arguments.of(new Outcome.Delivered(Triggered.NONE), MessageState.DONE, null),
                 Arguments.of(
-                        new Outcome(Reason.UNIQUE_INSTANCE_EXISTS, ""),
+                        Outcome.undelivered(Reason.UNIQUE_INSTANCE_EXISTS, ""),
                         MessageState.DONE,
                         Reason.UNIQUE_INSTANCE_EXISTS),
-                Arguments.of(new Outcome(Reason.FILTERED, ""), MessageState.DISCARDED, Reason.FILTERED),
-                Arguments.of(new Outcome(Reason.AMBIGUOUS, "two"), MessageState.PARKED, Reason.AMBIGUOUS),
-                Arguments.of(new Outcome(Reason.UNREADABLE, "bad"), MessageState.PARKED, Reason.UNREADABLE),
+                Arguments.of(Outcome.undelivered(Reason.FILTERED, ""), MessageState.DISCARDED, Reason.FILTERED),
+                Arguments.of(Outcome.undelivered(Reason.AMBIGUOUS, "two"), MessageState.PARKED, Reason.AMBIGUOUS),
+                Arguments.of(Outcome.undelivered(Reason.UNREADABLE, "bad"), MessageState.PARKED, Reason.UNREADABLE),
                 Arguments.of(
-                        new Outcome(Reason.NO_CORRELATION_VALUE, "a"),
+                        Outcome.undelivered(Reason.NO_CORRELATION_VALUE, "a"),
                         MessageState.PARKED,
                         Reason.NO_CORRELATION_VALUE),
                 Arguments.of(Outcome.noMatch("event e", null), MessageState.PARKED, Reason.NO_MATCH));
@@ -134,16 +135,13 @@ class DecisionTest {
     void aLookUpWithoutAMatchWaitsUntilTheTimeToLiveEnds() {
         RowChange change = Decision.decide(NO_MATCH, facts(0, null, null), POLICY);
         assertThat(change)
-                .isEqualTo(new RowChange(
-                        MessageState.WAITING,
-                        Reason.NO_MATCH,
-                        NOW.plusHours(1),
-                        NOW.plusDays(7),
-                        null,
-                        "No subscription for event e that matches",
-                        new WaitTimes(NOW, null),
-                        false,
-                        NO_MATCH.awaited()));
+                .isEqualTo(RowChange.waiting(
+                                Reason.NO_MATCH,
+                                NOW.plusHours(1),
+                                NOW.plusDays(7),
+                                "No subscription for event e that matches")
+                        .withWaitTimes(new WaitTimes(NOW, null), false)
+                        .awaiting(NO_MATCH.awaited()));
     }
 
     @Test
@@ -193,7 +191,7 @@ class DecisionTest {
                 .isEqualTo(MessageState.DISCARDED);
         assertThat(Decision.decide(Outcome.unknownEvent("e"), over, policy).state())
                 .isEqualTo(MessageState.DISCARDED);
-        assertThat(Decision.decide(new Outcome(Reason.AMBIGUOUS, "two"), over, policy)
+        assertThat(Decision.decide(Outcome.undelivered(Reason.AMBIGUOUS, "two"), over, policy)
                         .state())
                 .as("never discarded")
                 .isEqualTo(MessageState.PARKED);
@@ -201,7 +199,7 @@ class DecisionTest {
 
     @Test
     void aProcessFailureIsRetriedWithBackOffAndGivenUpSomeTimeAfterTheFirst() {
-        Outcome failed = new Outcome(Reason.PROCESS_FAILED, "boom");
+        Outcome failed = Outcome.undelivered(Reason.PROCESS_FAILED, "boom");
         RowChange first = Decision.decide(failed, facts(0, null, null), POLICY);
         assertThat(first.state()).isEqualTo(MessageState.OPEN);
         assertThat(first.failedSince()).isEqualTo(NOW);
@@ -217,19 +215,13 @@ class DecisionTest {
     /** Not even one whose time to live was over: it has found its receiver. */
     @Test
     void aSuspendedReceiverIsWaitedForWithoutATimeToLive() {
-        Outcome suspended = new Outcome(Reason.SUSPENDED, "instance 1 is suspended", new MatchKeys("e", Set.of("c")));
+        Outcome.Undelivered suspended =
+                Outcome.undelivered(Reason.SUSPENDED, "instance 1 is suspended", new MatchKeys("e", Set.of("c")));
         for (Facts facts : Set.of(facts(0, null, null), facts(9, NOW.minusDays(1), NOW.minusDays(2)))) {
             assertThat(Decision.decide(suspended, facts, POLICY))
-                    .isEqualTo(new RowChange(
-                            MessageState.WAITING,
-                            Reason.SUSPENDED,
-                            NOW.plusHours(1),
-                            null,
-                            null,
-                            "instance 1 is suspended",
-                            new WaitTimes(NOW, null),
-                            false,
-                            suspended.awaited()));
+                    .isEqualTo(RowChange.waiting(Reason.SUSPENDED, NOW.plusHours(1), null, "instance 1 is suspended")
+                            .withWaitTimes(new WaitTimes(NOW, null), false)
+                            .awaiting(suspended.awaited()));
         }
     }
 
@@ -245,7 +237,7 @@ class DecisionTest {
 
     @Test
     void anInfrastructureFailureIsNeverGivenUp() {
-        Outcome failed = new Outcome(Reason.INFRASTRUCTURE_FAILED, "down");
+        Outcome failed = Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, "down");
         RowChange change = Decision.decide(failed, facts(100_000, NOW.minusDays(9), NOW.minusDays(9)), POLICY);
         assertThat(change.state()).isEqualTo(MessageState.OPEN);
         assertThat(change.nextAttempt()).isEqualTo(NOW.plusMinutes(5));
@@ -262,7 +254,7 @@ class DecisionTest {
     @Test
     void errorsFitTheirColumn() {
         String long3000 = "x".repeat(3000);
-        assertThat(Decision.decide(new Outcome(Reason.AMBIGUOUS, long3000), facts(0, null, null), POLICY)
+        assertThat(Decision.decide(Outcome.undelivered(Reason.AMBIGUOUS, long3000), facts(0, null, null), POLICY)
                         .error())
                 .hasSize(2000);
     }

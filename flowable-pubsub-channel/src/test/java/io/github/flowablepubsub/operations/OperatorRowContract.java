@@ -154,8 +154,8 @@ public interface OperatorRowContract {
     }
 
     private int changed(Seen seen) {
-        RowChange open = new RowChange(MessageState.OPEN, null, seen.nextAttempt(), null, null, "e");
-        RowChange discard = new RowChange(MessageState.DISCARDED, null, null, null, null, "e");
+        RowChange open = RowChange.open(null, seen.nextAttempt(), null, "e");
+        RowChange discard = RowChange.discarded(null, "e");
         return bench().call(session ->
                 session.inbox().change(seen, 1, open, "erika") + session.inbox().change(seen, 1, discard, "erika"));
     }

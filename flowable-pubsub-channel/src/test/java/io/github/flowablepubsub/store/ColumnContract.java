@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -161,7 +160,7 @@ interface ColumnContract {
     }
 
     private void finish(InboxRow row) {
-        RowChange done = new RowChange(MessageState.DONE, null, null, null, null, null);
+        RowChange done = RowChange.done(null);
         assertThat((int) bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), done)))
                 .isEqualTo(1);
     }
@@ -173,13 +172,8 @@ interface ColumnContract {
         List<OffsetDateTime> times = trickyTimes();
         for (int i = 0; i < times.size(); i++) {
             InboxRow row = bench().head(channel, "key");
-            RowChange change = new RowChange(
-                    MessageState.OPEN,
-                    Reason.NO_MATCH,
-                    times.get(i),
-                    times.get((i + 1) % times.size()),
-                    times.get((i + 2) % times.size()),
-                    null);
+            RowChange change = RowChange.open(Reason.NO_MATCH, times.get(i), times.get((i + 1) % times.size()), null)
+                    .failingSince(times.get((i + 2) % times.size()));
             assertThat((int) bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), change)))
                     .isEqualTo(1);
             InboxRow changed = bench().head(channel, "key");
@@ -199,7 +193,7 @@ interface ColumnContract {
             InboxRow row = bench().head(channel, "key");
             OffsetDateTime time = OffsetDateTime.parse(far);
             OffsetDateTime end = bench().endOfTime();
-            RowChange change = new RowChange(MessageState.OPEN, Reason.NO_MATCH, time, time, null, null);
+            RowChange change = RowChange.open(Reason.NO_MATCH, time, time, null);
             bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), change));
             InboxRow changed = bench().head(channel, "key");
             assertThat(changed.nextAttempt()).isEqualTo(time.isAfter(end) ? end : time);
@@ -213,10 +207,10 @@ interface ColumnContract {
         bench().store(channel, List.of(InboxBench.message(channel, "1", "key")));
         InboxRow row = bench().head(channel, "key");
         String error = "😀\\'".repeat(1000);
-        RowChange failed = new RowChange(
-                MessageState.OPEN, Reason.INFRASTRUCTURE_FAILED, InboxBench.NOON, null, InboxBench.NOON, error);
+        RowChange failed = RowChange.open(Reason.INFRASTRUCTURE_FAILED, InboxBench.NOON, null, error)
+                .failingSince(InboxBench.NOON);
         bench().call(session -> InboxBench.change(session, row.id(), 0, failed));
-        RowChange waiting = new RowChange(MessageState.WAITING, Reason.NO_MATCH, null, InboxBench.NOON, null, null);
+        RowChange waiting = RowChange.waiting(Reason.NO_MATCH, null, InboxBench.NOON, null);
         bench().call(session -> InboxBench.change(session, row.id(), 1, waiting));
         InboxTable.Row changed = bench().row(row.id());
         assertThat(changed.state()).isEqualTo("WAITING");

@@ -36,7 +36,7 @@ public interface DueContract {
 
     private void due(long id, OffsetDateTime at) {
         int attempts = bench().row(id).attempts();
-        RowChange change = new RowChange(MessageState.OPEN, null, at, null, null, null);
+        RowChange change = RowChange.open(null, at, null, null);
         bench().call(session -> InboxBench.change(session, id, attempts, change));
     }
 

@@ -150,8 +150,7 @@ public final class InboxBench implements AutoCloseable {
     public long waiting(ChannelId channel, String id, String event, @Nullable OffsetDateTime expiresAt) {
         long row = stored(channel, id, id, event);
         OffsetDateTime nextAttempt = NOON.plusYears(10);
-        RowChange change =
-                new RowChange(MessageState.WAITING, Reason.NO_MATCH, nextAttempt, expiresAt, null, "no subscription");
+        RowChange change = RowChange.waiting(Reason.NO_MATCH, nextAttempt, expiresAt, "no subscription");
         if (call(session -> change(session, row, 0, change)) != 1) {
             throw new IllegalStateException("Row " + row + " is not as it was stored");
         }

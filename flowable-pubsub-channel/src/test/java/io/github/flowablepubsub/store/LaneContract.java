@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.OffsetDateTime;
@@ -21,9 +20,8 @@ import org.junit.jupiter.api.Test;
 /** One holder of a lane at a time, who sees what the last one did, and changes only what is as it was read (rule R4). */
 interface LaneContract {
 
-    RowChange DONE = new RowChange(MessageState.DONE, null, null, null, null, null);
-    RowChange WAITING =
-            new RowChange(MessageState.WAITING, Reason.NO_MATCH, InboxBench.NOON.plusYears(50), null, null, null);
+    RowChange DONE = RowChange.done(null);
+    RowChange WAITING = RowChange.waiting(Reason.NO_MATCH, InboxBench.NOON.plusYears(50), null, null);
 
     InboxBench bench();
 
