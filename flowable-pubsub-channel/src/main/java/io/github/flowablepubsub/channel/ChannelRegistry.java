@@ -157,7 +157,7 @@ public final class ChannelRegistry {
                 }
                 Objects.requireNonNull(
                         model.getInboundEventProcessingPipeline(), "Flowable has built no pipeline for it");
-                deployed.put(id, new RegisteredChannel(id, config, model, names(config)));
+                deployed.put(id, new RegisteredChannel(id, config, ChannelOptions.of(config), model, names(config)));
             } catch (RuntimeException e) {
                 if (DatabaseFailures.isDatabasesFault(e)) {
                     throw e;

@@ -16,10 +16,14 @@ import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
  */
 @Internal
 public record RegisteredChannel(
-        ChannelId id, ChannelConfig config, PubSubInboundChannelModel model, Set<String> subscriptions) {
+        ChannelId id,
+        ChannelConfig config,
+        ChannelOptions options,
+        PubSubInboundChannelModel model,
+        Set<String> subscriptions) {
 
     RegisteredChannel consuming(Set<String> others) {
-        return new RegisteredChannel(id, config, model, others);
+        return new RegisteredChannel(id, config, options, model, others);
     }
 
     public InboundEventProcessingPipeline pipeline() {

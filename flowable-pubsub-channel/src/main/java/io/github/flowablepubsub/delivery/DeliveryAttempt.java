@@ -144,7 +144,7 @@ public final class DeliveryAttempt {
     }
 
     private Outcome correlateUnlessExpired(InboxSession session, InboxRow message, LaneOrder order) {
-        if (message.expired() && new Expiry(session, message, channel.config()).hasExpiredWaiting()) {
+        if (message.expired() && new Expiry(session, message, channel).hasExpiredWaiting()) {
             String event = String.valueOf(message.eventKey());
             return message.reason() == Reason.NO_EVENT_DEFINITION
                     ? Outcome.unknownEvent(event)
@@ -169,7 +169,7 @@ public final class DeliveryAttempt {
 
     /** Decides what becomes of the row: {@code DONE} if every receiver was moved. */
     RowChange decide(InboxSession session, InboxRow message, Outcome result) {
-        Expiry expiry = new Expiry(session, message, channel.config());
+        Expiry expiry = new Expiry(session, message, channel);
         Decision.Facts facts = new Decision.Facts(
                 message,
                 result instanceof Outcome.Delivered

@@ -175,8 +175,7 @@ public record DirectDelivery(
             throw new RejectedException(message.reason(), message.error());
         }
         store.insert(session, found.fresh());
-        LaneOrder order =
-                new LaneOrder(session, message.lane(), channel.config().policy());
+        LaneOrder order = new LaneOrder(session, message.lane(), channel);
         InboxRow row = order.candidate();
         if (row == null) {
             throw new PausedException();

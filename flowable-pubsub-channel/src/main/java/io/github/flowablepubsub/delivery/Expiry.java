@@ -1,9 +1,8 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.channel.ChannelConfig;
-import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.BufferPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.ActionMapper;
@@ -28,14 +27,15 @@ final class Expiry {
 
     private final InboxSession session;
     private final InboxRow row;
-    private final ChannelPolicy channelPolicy;
+    private final RegisteredChannel channel;
     private final TimeToLive timeToLive;
 
-    Expiry(InboxSession session, InboxRow row, ChannelConfig channel) {
+    Expiry(InboxSession session, InboxRow row, RegisteredChannel channel) {
         this.session = session;
         this.row = row;
-        this.channelPolicy = channel.policy();
-        this.timeToLive = timeToLive(row, channel.policy(row.eventKey()).buffer());
+        this.channel = channel;
+        this.timeToLive =
+                timeToLive(row, channel.config().policy(row.eventKey()).buffer());
     }
 
     private static TimeToLive timeToLive(InboxRow row, BufferPolicy buffer) {
@@ -94,7 +94,7 @@ final class Expiry {
      */
     private @Nullable OffsetDateTime releaseFromParked() {
         OffsetDateTime released = row.nextAttempt();
-        if (released == null || !LaneOrder.waitsForParked(channelPolicy)) {
+        if (released == null || !LaneOrder.waitsForParked(channel)) {
             return null;
         }
         OffsetDateTime expiry = session.inbox().lastExpiry(row);

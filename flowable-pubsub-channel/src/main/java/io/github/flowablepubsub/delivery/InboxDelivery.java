@@ -200,7 +200,7 @@ public final class InboxDelivery {
             return Next.in(LOCKED_ELSEWHERE);
         }
         progress.mark.remove(session);
-        LaneOrder order = new LaneOrder(session, lane, channel.config().policy());
+        LaneOrder order = new LaneOrder(session, lane, channel);
         InboxRow row = order.candidate();
         if (row == null) {
             return Next.EMPTY;

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -31,33 +32,33 @@ import org.jspecify.annotations.Nullable;
 public final class LaneOrder {
     private final InboxMapper inbox;
     private final Lane lane;
-    private final ChannelPolicy policy;
+    private final RegisteredChannel channel;
 
     /** Rows that hold back every younger one, whatever its event. */
     private final List<Position> barriers = new ArrayList<>();
 
-    LaneOrder(InboxSession session, Lane lane, ChannelPolicy policy) {
+    LaneOrder(InboxSession session, Lane lane, RegisteredChannel channel) {
         this.inbox = session.inbox();
         this.lane = lane;
-        this.policy = policy;
+        this.channel = channel;
     }
 
-    public static boolean holdsBackAcrossEvents(ChannelPolicy policy) {
-        return isStrict(policy) || waitsForParked(policy);
+    public static boolean holdsBackAcrossEvents(RegisteredChannel channel) {
+        return isStrict(channel) || waitsForParked(channel);
     }
 
-    private static boolean isStrict(ChannelPolicy policy) {
-        return policy.order().equals("strict");
+    private static boolean isStrict(RegisteredChannel channel) {
+        return channel.options().strictOrder();
     }
 
-    static boolean waitsForParked(ChannelPolicy policy) {
-        return policy.parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
+    static boolean waitsForParked(RegisteredChannel channel) {
+        return channel.config().policy().parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
     }
 
     /** The oldest open row, after opening those that nothing holds back any more. */
     @Nullable
     InboxRow candidate() {
-        if (holdsBackAcrossEvents(policy)) {
+        if (holdsBackAcrossEvents(channel)) {
             List<Position> waiting = oldestWaitingOfEachEvent();
             findBarriers(waiting);
             for (Position row : waiting) {
@@ -70,8 +71,8 @@ public final class LaneOrder {
     }
 
     /** The older message that holds this one back by strict ordering or {@code laterMessages: wait}; null if there is none. */
-    public static @Nullable Long barrierOf(InboxSession session, InboxMessage message, ChannelPolicy policy) {
-        LaneOrder order = new LaneOrder(session, message.lane(), policy);
+    public static @Nullable Long barrierOf(InboxSession session, InboxMessage message, RegisteredChannel channel) {
+        LaneOrder order = new LaneOrder(session, message.lane(), channel);
         order.findBarriers(order.oldestWaitingOfEachEvent());
         return order.barriers.stream()
                 .filter(barrier -> barrier.isBefore(message.publishedAt(), message.id()))
@@ -81,10 +82,10 @@ public final class LaneOrder {
     }
 
     private void findBarriers(List<Position> waiting) {
-        if (isStrict(policy)) {
+        if (isStrict(channel)) {
             waiting.stream().filter(row -> !row.heldBack()).forEach(barriers::add);
         }
-        if (waitsForParked(policy)) {
+        if (waitsForParked(channel)) {
             Optional.ofNullable(inbox.oldest(lane, MessageState.PARKED)).ifPresent(barriers::add);
         }
     }

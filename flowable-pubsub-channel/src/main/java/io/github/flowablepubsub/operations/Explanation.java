@@ -38,7 +38,7 @@ record Explanation(
         RegisteredChannel channel = channels.find(message.channel()).orElse(null);
         Long blocker = null;
         if (message.heldBack() && channel != null) {
-            blocker = LaneOrder.barrierOf(session, message, channel.config().policy());
+            blocker = LaneOrder.barrierOf(session, message, channel);
         }
         if (blocker == null && (message.state() == MessageState.OPEN || message.heldBack())) {
             blocker = session.operators().blocker(message);

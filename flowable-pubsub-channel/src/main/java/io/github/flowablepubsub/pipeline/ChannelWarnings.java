@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.MappingSettings;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.support.LogLimit;
@@ -43,7 +44,7 @@ final class ChannelWarnings {
         List<EventPayload> fields = new ArrayList<>(event.model().getPayload());
         result.getPayloadInstances().forEach(field -> fields.add(field.getEventPayloadDefinition()));
         String key = event.model().getKey();
-        for (String option : unmatchedOptions(channel.config(), key, fields)) {
+        for (String option : unmatchedOptions(channel, key, fields)) {
             log.warn(
                     "Channel {}: {} has no effect on event {}, which does not declare it. Correct the name, or add it to the event definition",
                     channel.id(),
@@ -52,19 +53,22 @@ final class ChannelWarnings {
         }
     }
 
-    private static List<String> unmatchedOptions(ChannelConfig config, String eventKey, List<EventPayload> fields) {
+    private static List<String> unmatchedOptions(
+            RegisteredChannel channel, String eventKey, List<EventPayload> fields) {
+        ChannelConfig config = channel.config();
         List<String> names = fields.stream().map(EventPayload::getName).toList();
         List<String> parameters = fields.stream()
                 .filter(EventPayload::isCorrelationParameter)
                 .map(EventPayload::getName)
                 .toList();
         List<String> options = new ArrayList<>();
-        String deduplication = config.policy().deduplication().key();
-        if (namesNoneOf(deduplication, "payload:", names)
-                || (deduplication.equals("correlationKey") && parameters.isEmpty())) {
-            options.add("policy.deduplication.key " + deduplication);
+        KeySource deduplication = channel.options().deduplication();
+        if (namesNoneOf(deduplication, KeySource.Type.PAYLOAD, names)
+                || (deduplication.type() == KeySource.Type.CORRELATION_KEY && parameters.isEmpty())) {
+            options.add("policy.deduplication.key "
+                    + config.policy().deduplication().key());
         }
-        if (namesNoneOf(config.policy().order(), "parameter:", parameters)) {
+        if (namesNoneOf(channel.options().order(), KeySource.Type.PARAMETER, parameters)) {
             options.add("policy.order " + config.policy().order());
         }
         mappedFor(config, eventKey).stream()
@@ -73,8 +77,8 @@ final class ChannelWarnings {
         return options;
     }
 
-    private static boolean namesNoneOf(String option, String prefix, List<String> names) {
-        return option.startsWith(prefix) && !names.contains(option.substring(prefix.length()));
+    private static boolean namesNoneOf(KeySource option, KeySource.Type type, List<String> names) {
+        return option.type() == type && !names.contains(option.name());
     }
 
     /**

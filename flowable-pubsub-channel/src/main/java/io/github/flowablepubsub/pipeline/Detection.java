@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.KeyDetection;
 import io.github.flowablepubsub.channel.ChannelConfig.TenantDetection;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.Location;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the event key and the tenant of a message, with Flowable's precedence but without its tree of the whole body. */
 record Detection(
         ChannelConfig config,
+        BodyFormat format,
         DefaultInboundEventProcessingPipeline<Object> pipeline,
         FlowableEventInfo<Object> message,
         Body body) {
@@ -96,6 +98,6 @@ record Detection(
     }
 
     private boolean isXml() {
-        return config.deserializerType().equals("xml");
+        return format == BodyFormat.XML;
     }
 }

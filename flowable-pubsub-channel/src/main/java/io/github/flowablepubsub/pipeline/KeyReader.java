@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -87,12 +88,12 @@ public final class KeyReader {
     }
 
     private Result result(RegisteredChannel channel, Incoming message, String orderingKey, ReadResult reading) {
-        ChannelPolicy policy = channel.config().policy();
-        MessageKeys keys = MessageKeys.of(reading, message.messageId(), policy.order(), orderingKey);
+        ChannelOptions options = channel.options();
+        MessageKeys keys = MessageKeys.of(reading, message.messageId(), options.order(), orderingKey);
         if (keys.eventKey() == null) {
             keys = new MessageKeys(retainedAs, keys.tenantId(), keys.correlationKey(), keys.orderKey());
         }
-        String dedupKey = MessageKeys.dedupKey(reading, policy.deduplication().key(), message.attributes());
+        String dedupKey = MessageKeys.dedupKey(reading, options.deduplication(), message.attributes());
         return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading));
     }
 

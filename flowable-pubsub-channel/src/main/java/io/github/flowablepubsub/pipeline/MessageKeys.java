@@ -2,6 +2,7 @@ package io.github.flowablepubsub.pipeline;
 
 import com.google.common.base.Joiner;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import java.util.Collection;
@@ -30,9 +31,10 @@ public record MessageKeys(
      * @param order {@code policy.order}; a message without a value for it gets a lane of its own
      * @param orderingKey Pub/Sub's ordering key; empty if there is none
      */
-    public static MessageKeys of(ReadResult reading, String messageId, String order, String orderingKey) {
+    public static MessageKeys of(ReadResult reading, String messageId, KeySource order, String orderingKey) {
         EventInstance event = first(reading);
-        String key = order.equals("orderingKey") ? orderingKey : event == null ? "" : orderKey(event, order);
+        String key =
+                order.type() == KeySource.Type.ORDERING_KEY ? orderingKey : event == null ? "" : orderKey(event, order);
         String lane = key.isEmpty() ? Keys.ownLane(messageId) : Keys.indexed(key);
         if (event == null) {
             return new MessageKeys(
@@ -53,13 +55,13 @@ public record MessageKeys(
         return reading instanceof ReadResult.Events events ? events.events().get(0) : null;
     }
 
-    private static String orderKey(EventInstance event, String order) {
+    private static String orderKey(EventInstance event, KeySource order) {
         Map<String, Object> values = correlationValues(event);
         Object key =
-                switch (order) {
-                    case "none" -> null;
-                    case "correlationKey", "strict" -> Keys.correlationKey(values);
-                    default -> values.get(nameIn(order));
+                switch (order.type()) {
+                    case NONE -> null;
+                    case CORRELATION_KEY -> Keys.correlationKey(values);
+                    default -> values.get(order.name());
                 };
         return key == null ? "" : ofTenant(event) + key;
     }
@@ -70,24 +72,19 @@ public record MessageKeys(
         return tenant == null || tenant.isEmpty() ? "" : tenant + "/";
     }
 
-    /** Returns the NAME in an option value such as {@code parameter:NAME}. */
-    private static String nameIn(String word) {
-        return word.substring(word.indexOf(':') + 1);
-    }
-
     /**
      * Computes the deduplication key of a message, in the form of its column.
      *
      * @param by {@code policy.deduplication.key}
      * @return null when the message has none: the value is absent, null or blank, or can't be read
      */
-    public static @Nullable String dedupKey(ReadResult reading, String by, Map<String, String> attributes) {
+    public static @Nullable String dedupKey(ReadResult reading, KeySource by, Map<String, String> attributes) {
         EventInstance event = first(reading);
-        boolean attribute = by.startsWith("attribute:"); // applies across all events of the channel
-        String value = attribute ? attributes.get(nameIn(by)) : event == null ? null : dedupKey(event, by);
+        boolean attribute = by.type() == KeySource.Type.ATTRIBUTE; // applies across all events of the channel
+        String value = attribute ? attributes.get(by.name()) : event == null ? null : dedupKey(event, by);
         if (value == null || value.isBlank()) {
             return null;
-        } else if (by.equals("attribute:" + EVENT_ID)) {
+        } else if (attribute && by.name().equals(EVENT_ID)) {
             return Keys.column(NewMessage.EVENT_ID_KEY + value);
         } else if (event == null) {
             return Keys.column(value);
@@ -95,15 +92,15 @@ public record MessageKeys(
         return Keys.column(ofTenant(event) + (attribute ? "" : event.getEventKey() + "/") + value);
     }
 
-    private static @Nullable String dedupKey(EventInstance event, String by) {
-        return switch (by) {
-            case "none" -> null;
+    private static @Nullable String dedupKey(EventInstance event, KeySource by) {
+        return switch (by.type()) {
+            case NONE -> null;
             // Include the names, so that a=1 without b differs from b=1 without a.
-            case "correlationKey" ->
+            case CORRELATION_KEY ->
                 Joiner.on(",").withKeyValueSeparator("=").join(new TreeMap<>(correlationValues(event)));
             default ->
                 event.getPayloadInstances().stream()
-                        .filter(field -> field.getDefinitionName().equals(nameIn(by)) && field.getValue() != null)
+                        .filter(field -> field.getDefinitionName().equals(by.name()) && field.getValue() != null)
                         .map(field -> field.getValue().toString())
                         .filter(value -> !value.equals("null")) // Flowable 7.2 reads a JSON null as the text "null"
                         .findFirst()

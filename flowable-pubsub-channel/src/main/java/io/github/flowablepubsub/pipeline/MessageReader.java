@@ -3,6 +3,7 @@ package io.github.flowablepubsub.pipeline;
 import com.google.common.collect.MapMaker;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.channel.ClaimCheck;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
@@ -127,7 +128,7 @@ public final class MessageReader {
                 ? open(pipeline, channel, message, fetched)
                 : Body.deserialized(pipeline.deserialize(event.getBody()));
         FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
-        Detection detection = new Detection(config, pipeline, info, body);
+        Detection detection = new Detection(config, channel.options().format(), pipeline, info, body);
         String key = detection.eventKey();
         if (retained != null && config.eventFilterDelegateExpression() != null) {
             body.validate();
@@ -164,11 +165,12 @@ public final class MessageReader {
             RegisteredChannel channel,
             Incoming message,
             boolean fetched) {
-        Decoder decoder = channel.model().decoder(() -> switch (channel.config().deserializerType()) {
-            case "xml" -> Decoder.xml();
-            case "raw" -> Decoder.raw();
-            default -> Decoder.json(pipeline::deserialize);
-        });
+        Decoder decoder = channel.model()
+                .decoder(() -> switch (channel.options().format()) {
+                    case XML -> Decoder.xml();
+                    case RAW -> Decoder.raw();
+                    default -> Decoder.json(pipeline::deserialize);
+                });
         Limits limits = channel.config().readingLimits();
         // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much
         // it fetches.
@@ -185,8 +187,7 @@ public final class MessageReader {
         Mapping mapping =
                 config.mapping() == null ? Mapping.NONE : config.mapping().of(event.getKey());
         boolean channelExtractor = config.payloadExtractorDelegateExpression() != null;
-        boolean extractors = channelExtractor
-                || (hasEngineExtractor() && !config.deserializerType().equals("raw"));
+        boolean extractors = channelExtractor || (hasEngineExtractor() && source.format() != BodyFormat.RAW);
         Predicate<EventPayload> readHere =
                 field -> !extractors || mapping.moves(field) || FieldTypes.isStandard(field.getType());
         PayloadReader fields = new PayloadReader(event, mapping, source.body(), message.attributes());

@@ -8,7 +8,9 @@ import com.google.iam.v1.GetIamPolicyRequest;
 import com.google.iam.v1.Policy;
 import com.google.pubsub.v1.Subscription;
 import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
+import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
@@ -168,7 +170,8 @@ final class SubscriptionCheck {
                     + ", so a seek can replay messages that are taken for new ones. Set the window to " + ofTopic
                     + " in the channel file");
         }
-        if (channel.policy().order().equals("orderingKey") && !subscription.getEnableMessageOrdering()) {
+        if (ChannelOptions.of(channel).order().type() == KeySource.Type.ORDERING_KEY
+                && !subscription.getEnableMessageOrdering()) {
             findings.add(
                     "policy.order is orderingKey, but the subscription does not preserve ordering. That can't be changed:"
                             + " create another one with --enable-message-ordering");

@@ -99,8 +99,7 @@ public final class MissedWakeUps {
         List<WaitingRow> free = new ArrayList<>();
         for (WaitingRow row : rows) {
             if (channels.find(row.lane().channel())
-                    .filter(channel ->
-                            LaneOrder.holdsBackAcrossEvents(channel.config().policy()))
+                    .filter(channel -> LaneOrder.holdsBackAcrossEvents(channel))
                     .isPresent()) {
                 relay.accept(row.lane());
             } else {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.inbox.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ class DedupKeysTest {
     }
 
     private static @Nullable String key(String word, ReadResult reading) {
-        return MessageKeys.dedupKey(reading, word, ATTRIBUTES);
+        return MessageKeys.dedupKey(reading, KeySource.parse(word), ATTRIBUTES);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.channel.KeySource;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
@@ -22,7 +23,10 @@ class MessageKeysTest {
                 new EventPayloadInstanceImpl(EventPayload.correlation("tranche", "integer"), 3));
         List<EventPayloadInstance> used = order.equals("correlationKey") ? payload.subList(0, 1) : payload;
         return MessageKeys.of(
-                new ReadResult.Events(List.of(new EventInstanceImpl("e", used, tenantId))), "17", order, orderingKey);
+                new ReadResult.Events(List.of(new EventInstanceImpl("e", used, tenantId))),
+                "17",
+                KeySource.parse(order),
+                orderingKey);
     }
 
     @Test
@@ -42,9 +46,12 @@ class MessageKeysTest {
         assertThat(keys("a", "7", order, "k").orderKey()).as("of all tenants").isEqualTo("k");
         assertThat(keys("", "7", order, "").orderKey()).as("without one").isEqualTo("#17");
         ReadResult unreadable = new ReadResult.Unreadable("not JSON");
-        assertThat(MessageKeys.of(unreadable, "17", order, "k").orderKey()).isEqualTo("k");
-        assertThat(MessageKeys.of(unreadable, "17", order, "").orderKey()).isEqualTo("#17");
-        assertThat(MessageKeys.of(unreadable, "17", "correlationKey", "k").orderKey())
+        assertThat(MessageKeys.of(unreadable, "17", KeySource.parse(order), "k").orderKey())
+                .isEqualTo("k");
+        assertThat(MessageKeys.of(unreadable, "17", KeySource.parse(order), "").orderKey())
+                .isEqualTo("#17");
+        assertThat(MessageKeys.of(unreadable, "17", KeySource.parse("correlationKey"), "k")
+                        .orderKey())
                 .isEqualTo("#17");
     }
 

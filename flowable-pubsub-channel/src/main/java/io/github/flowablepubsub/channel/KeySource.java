@@ -1,0 +1,38 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.Internal;
+
+/**
+ * Where a message's order key or deduplication key comes from: the parsed value of {@code policy.order} or {@code
+ * policy.deduplication.key}.
+ *
+ * @param name the parameter, attribute or field; empty for the other kinds
+ */
+@Internal
+public record KeySource(Type type, String name) {
+
+    public enum Type {
+        NONE,
+        CORRELATION_KEY,
+        ORDERING_KEY,
+        PARAMETER,
+        ATTRIBUTE,
+        PAYLOAD
+    }
+
+    /** Parses an option's value that {@link PropertyCheck} has accepted. */
+    public static KeySource parse(String option) {
+        int colon = option.indexOf(':');
+        Type type =
+                switch (colon < 0 ? option : option.substring(0, colon)) {
+                    case "none" -> Type.NONE;
+                    case "correlationKey", "strict" -> Type.CORRELATION_KEY;
+                    case "orderingKey" -> Type.ORDERING_KEY;
+                    case "parameter" -> Type.PARAMETER;
+                    case "attribute" -> Type.ATTRIBUTE;
+                    case "payload" -> Type.PAYLOAD;
+                    default -> throw new IllegalArgumentException("Unknown source of a key: " + option);
+                };
+        return new KeySource(type, colon < 0 ? "" : option.substring(colon + 1));
+    }
+}
