@@ -3,7 +3,11 @@ package io.github.flowablepubsub.bench;
 import io.github.flowablepubsub.capacity.Concurrency;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
+import io.github.flowablepubsub.delivery.DeliveryContext;
+import io.github.flowablepubsub.delivery.DeliveryReporter;
 import io.github.flowablepubsub.delivery.FailureClassifier;
+import io.github.flowablepubsub.delivery.Rekeying;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
@@ -52,7 +56,7 @@ record OurRelay(boolean handedOver) implements Side {
             Db db, int nodes, int threads, List<String> keys, UnaryOperator<DataSource> wrapper, Runnable beforeStart)
             throws Exception {
         List<Node> engines = new ArrayList<>();
-        List<Relay> relays = new ArrayList<>();
+        List<SweptRelay> relays = new ArrayList<>();
         Countdown countdown = new Countdown(keys.size());
         try {
             for (int i = 0; i < nodes; i++) {
@@ -67,7 +71,7 @@ record OurRelay(boolean handedOver) implements Side {
             Cost.reset(db);
             beforeStart.run();
             long start = System.nanoTime();
-            relays.forEach(Relay::start);
+            relays.forEach(SweptRelay::start);
             if (handedOver) {
                 Set<Lane> lanes = new LinkedHashSet<>();
                 keys.forEach(key -> lanes.add(new Lane(Messages.CHANNEL, key)));
@@ -88,24 +92,23 @@ record OurRelay(boolean handedOver) implements Side {
         }
     }
 
-    private Relay relay(Node node, int threads, Countdown countdown) {
+    private SweptRelay relay(Node node, int threads, Countdown countdown) {
         return relay(node, threads, key -> countdown.one());
     }
 
     /** A relay whose deliveries do nothing. */
-    static Relay relay(Node node, int threads, Consumer<String> done) {
-        return new Relay(
-                new NodeCapacity(new Concurrency(threads, threads, threads), Long.MAX_VALUE, node.channels()),
-                new RunningDeliveries(Duration.ofMinutes(1), Duration.ZERO),
-                SWEEP_INTERVAL,
+    static SweptRelay relay(Node node, int threads, Consumer<String> done) {
+        var context = new DeliveryContext(
                 node.transactions(),
-                node.store(),
                 node.channels(),
-                new MessageReader(
-                        new EventDefinitions(node.eventRegistry()), new DelegateExpressions(node.eventRegistry())),
                 new Nothing(node),
-                new EventPublisher(List.of(), Node.done(done)),
-                FailureClassifier.standard(),
-                () -> {});
+                new CompositeFailureClassifier(FailureClassifier.standard()),
+                new RunningDeliveries(Duration.ofMinutes(1), Duration.ZERO),
+                new DeliveryReporter(new EventPublisher(List.of(), Node.done(done))));
+        var capacity = new NodeCapacity(new Concurrency(threads, threads, threads), Long.MAX_VALUE, node.channels());
+        var reader = new MessageReader(
+                new EventDefinitions(node.eventRegistry()), new DelegateExpressions(node.eventRegistry()));
+        return new SweptRelay(
+                new Relay(context, capacity, new Rekeying(reader, node.store()), SWEEP_INTERVAL, channel -> false));
     }
 }

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.bench;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.store.MessageStore;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -92,7 +91,7 @@ final class SnapshotBench {
             if (snapshot) {
                 hold(reader);
             }
-            Relay relay = OurRelay.relay(node, threads, key -> moved.incrementAndGet());
+            SweptRelay relay = OurRelay.relay(node, threads, key -> moved.incrementAndGet());
             relay.start();
             long start = System.nanoTime();
             long offered = offer(node.store(), relay, seconds, perSecond);
@@ -119,7 +118,8 @@ final class SnapshotBench {
     }
 
     /** Stores so many per second and hands their lanes over, as a consumer does; returns how many. */
-    private static long offer(MessageStore store, Relay relay, int seconds, int perSecond) throws InterruptedException {
+    private static long offer(MessageStore store, SweptRelay relay, int seconds, int perSecond)
+            throws InterruptedException {
         int batch = perSecond / TICKS_PER_SECOND;
         long start = System.nanoTime();
         for (int tick = 0; tick < seconds * TICKS_PER_SECOND; tick++) {
@@ -134,7 +134,7 @@ final class SnapshotBench {
         return (long) seconds * TICKS_PER_SECOND * batch;
     }
 
-    private static double drain(MessageStore store, Relay relay, long offered, int rows, AtomicLong moved)
+    private static double drain(MessageStore store, SweptRelay relay, long offered, int rows, AtomicLong moved)
             throws InterruptedException {
         await(moved, offered);
         List<String> orders = Messages.mixed(rows / 10, 10);
@@ -156,12 +156,12 @@ final class SnapshotBench {
         }
     }
 
-    private static void storeAndOffer(MessageStore store, Relay relay, List<String> orders) {
+    private static void storeAndOffer(MessageStore store, SweptRelay relay, List<String> orders) {
         Messages.store(store, orders);
         handOver(relay, orders);
     }
 
-    private static void handOver(Relay relay, List<String> orders) {
+    private static void handOver(SweptRelay relay, List<String> orders) {
         LinkedHashSet<Lane> lanes = new LinkedHashSet<>();
         orders.forEach(order -> lanes.add(new Lane(Messages.CHANNEL, order)));
         relay.offer(lanes);

@@ -13,9 +13,15 @@ import org.slf4j.LoggerFactory;
  * safe.
  */
 @Internal
-public record CompositeFailureClassifier(FailureClassifier classifier) {
+public final class CompositeFailureClassifier {
 
     private static final Logger log = LoggerFactory.getLogger(CompositeFailureClassifier.class);
+
+    private final FailureClassifier classifier;
+
+    public CompositeFailureClassifier(FailureClassifier classifier) {
+        this.classifier = classifier;
+    }
 
     public FailureKind kind(Throwable failure) {
         if (failure instanceof LostRaceException) {

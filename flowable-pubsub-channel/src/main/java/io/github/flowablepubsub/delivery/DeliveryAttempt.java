@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
@@ -35,14 +34,13 @@ import org.jspecify.annotations.Nullable;
  * One try to deliver a message. Within a transaction, and under the lock of the message's lane, it triggers the receivers and writes what
  * becomes of the row. It remembers how far it came: when the transaction fails, that says what the failure means.
  */
-@Internal
-public final class DeliveryAttempt {
+final class DeliveryAttempt {
 
     /** Tries without a pause, the first included, of a message that loses the race for its receiver. */
     static final int MAX_TRIES = 3;
 
     private final Correlator correlator;
-    private final CompositeFailureClassifier judge;
+    private final CompositeFailureClassifier classifier;
     private final RegisteredChannel channel;
     private final long start = System.nanoTime();
     private final BodyReservation memory;
@@ -60,14 +58,11 @@ public final class DeliveryAttempt {
     /** The activity where the process failed. */
     private @Nullable String failedAt;
 
-    /** What all attempts of a node work with. */
-    public record Shared(Correlator correlator, CompositeFailureClassifier judge, RunningDeliveries deliveries) {}
-
-    DeliveryAttempt(Shared shared, RegisteredChannel channel, BodyReservation memory) {
-        this.correlator = shared.correlator();
-        this.judge = shared.judge();
+    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory) {
+        this.correlator = context.correlator();
+        this.classifier = context.failures();
         this.memory = memory;
-        this.deliveries = shared.deliveries();
+        this.deliveries = context.running();
         this.channel = channel;
     }
 
@@ -243,10 +238,10 @@ public final class DeliveryAttempt {
         if (missing != null) {
             transactions.call(session -> session.lock(missing));
         }
-        return judge.isWorthAnotherTry(failure)
+        return classifier.isWorthAnotherTry(failure)
                 || (matched
                         && row != null
-                        && judge.kind(failure) == FailureKind.PROCESS
+                        && classifier.kind(failure) == FailureKind.PROCESS
                         && reasonToWait(transactions, row) == Reason.NO_MATCH);
     }
 
@@ -256,7 +251,8 @@ public final class DeliveryAttempt {
             return unreadable; // what made it unreadable also broke the transaction
         }
         String error = describe(failure);
-        if (judge.kind(failure) != FailureKind.PROCESS || (!matched && DatabaseFailures.isDatabasesFault(failure))) {
+        if (classifier.kind(failure) != FailureKind.PROCESS
+                || (!matched && DatabaseFailures.isDatabasesFault(failure))) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, error);
         }
         if (HookFailedException.isCauseOf(failure)) {

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.delivery;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
-import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
@@ -15,7 +14,6 @@ import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import java.time.Duration;
@@ -31,13 +29,17 @@ import org.jspecify.annotations.Nullable;
  * triggers the receivers and marks the row {@code DONE}. Whatever else happens rolls all of it back. Thread safe.
  */
 @Internal
-public record DirectDelivery(
-        InboxTransactions transactions,
-        ChannelRegistry channels,
-        MessageStore store,
-        DeliveryAttempt.Shared attempts,
-        DeliveryReporter reporter,
-        NodeCapacity capacity) {
+public final class DirectDelivery {
+
+    private final DeliveryContext context;
+    private final MessageStore store;
+    private final NodeCapacity capacity;
+
+    public DirectDelivery(DeliveryContext context, MessageStore store, NodeCapacity capacity) {
+        this.context = context;
+        this.store = store;
+        this.capacity = capacity;
+    }
 
     public enum Result {
         /** Committed with its row. */
@@ -106,19 +108,20 @@ public record DirectDelivery(
         long end = System.nanoTime() + PATIENCE.toNanos();
         var lane = message.lane();
         for (int tries = 1; ; tries++) {
-            RegisteredChannel channel = channels.find(message.channel()).orElse(null);
+            RegisteredChannel channel =
+                    context.channels().find(message.channel()).orElse(null);
             if (channel == null) {
                 return Result.REJECTED; // undeployed meanwhile
             }
-            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel, memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
             RejectedException rejected;
             var missing = lane;
             try {
                 // Makes the lane if it is missing: others would wait for one that is not committed.
-                transactions.call(session -> session.lock(missing));
-                MessageStore.Deduplicated found =
-                        attempt.inTransaction(transactions, session -> deliver(session, message, channel, attempt));
-                attempt.report(reporter);
+                context.transactions().call(session -> session.lock(missing));
+                MessageStore.Deduplicated found = attempt.inTransaction(
+                        context.transactions(), session -> deliver(session, message, channel, attempt));
+                attempt.report(context.reporter());
                 committed.accept(found);
                 return found.fresh().isEmpty() ? Result.DUPLICATE : Result.DELIVERED;
             } catch (PausedException e) {
@@ -132,7 +135,7 @@ public record DirectDelivery(
                 // Another node made the lane's lock row, or stored the same message, at the same moment.
                 boolean collision = attempt.row() == null && DatabaseFailures.isDuplicateKey(failure);
                 if (tries < DeliveryAttempt.MAX_TRIES
-                        && (collision || attempts.judge().isWorthAnotherTry(failure))) {
+                        && (collision || context.failures().isWorthAnotherTry(failure))) {
                     continue;
                 }
                 Undelivered outcome = attempt.failure(failure);
@@ -148,7 +151,7 @@ public record DirectDelivery(
             // Others of its key, or a lock, may be out of the way in a moment.
             boolean soonOver = rejected.reason == Reason.HELD_BACK || rejected.reason == Reason.INFRASTRUCTURE_FAILED;
             if (!soonOver || System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
-                reporter.rejected(message, rejected.reason, rejected.getMessage());
+                context.reporter().rejected(message, rejected.reason, rejected.getMessage());
                 return Result.REJECTED;
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);

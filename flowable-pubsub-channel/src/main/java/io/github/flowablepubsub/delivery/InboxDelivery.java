@@ -2,7 +2,6 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.Lane;
@@ -41,31 +40,21 @@ public final class InboxDelivery {
             "The node died, or lost the database, while the process was at work" + Reason.MESSAGES + "none");
 
     private final InboxTransactions transactions;
-    private final ChannelRegistry channels;
-    private final DeliveryAttempt.Shared attempts;
-    private final DeliveryReporter reporter;
+
+    private final DeliveryContext context;
+
     private final Rekeying rekeying;
 
     private final Consumer<Lane> relay;
 
     private final MemoryWaits memoryWaits;
 
-    public InboxDelivery(
-            InboxTransactions transactions,
-            ChannelRegistry channels,
-            DeliveryAttempt.Shared attempts,
-            DeliveryReporter reporter,
-            Rekeying rekeying,
-            MemoryWaits memoryWaits,
-            Consumer<Lane> relay) {
-        this.memoryWaits = memoryWaits;
+    public InboxDelivery(DeliveryContext context, Rekeying rekeying, MemoryWaits memoryWaits, Consumer<Lane> relay) {
+        this.context = context;
+        this.transactions = context.transactions();
         this.rekeying = rekeying;
-
+        this.memoryWaits = memoryWaits;
         this.relay = relay;
-        this.transactions = transactions;
-        this.channels = channels;
-        this.attempts = attempts;
-        this.reporter = reporter;
     }
 
     /** What a visit to a lane came to. */
@@ -155,12 +144,12 @@ public final class InboxDelivery {
     }
 
     private Next tryUntilRecorded(Lane lane, Progress progress) {
-        RegisteredChannel channel = channels.find(lane.channel()).orElse(null);
+        RegisteredChannel channel = context.channels().find(lane.channel()).orElse(null);
         if (channel == null) {
             return Next.IDLE; // a node that knows the channel delivers it
         }
         for (; ; progress.tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(attempts, channel, progress.memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, progress.memory);
             progress.rekeying = false;
             try {
                 return reportAndLookAgain(attempt, tryOnce(channel, lane, attempt, progress));
@@ -266,7 +255,7 @@ public final class InboxDelivery {
     /** Records a failure, even if the channel was paused meanwhile. Leaves the row to whoever has changed it or keeps its lane locked. */
     private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure, Progress progress) {
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt failed = new DeliveryAttempt(attempts, channel, progress.memory);
+            DeliveryAttempt failed = new DeliveryAttempt(context, channel, progress.memory);
             Next next = transactions.call(session -> {
                 if (!session.lock(row.lane())) {
                     return Next.in(LOCKED_ELSEWHERE);
@@ -291,7 +280,7 @@ public final class InboxDelivery {
      * and before our commit: it could not see the waiting row, and did not wake it.
      */
     private Next reportAndLookAgain(DeliveryAttempt attempt, Next next) {
-        attempt.report(reporter);
+        attempt.report(context.reporter());
         InboxRow row = attempt.row();
         if (row == null || !attempt.canGoOn(transactions)) {
             return next;

@@ -21,7 +21,15 @@ import java.util.Objects;
  * operator retries. So it is ordered and deduplicated like any other. Runs under the lock of the row's present lane.
  */
 @Internal
-public record Rekeying(MessageReader reader, MessageStore store) {
+public final class Rekeying {
+
+    private final MessageReader reader;
+    private final MessageStore store;
+
+    public Rekeying(MessageReader reader, MessageStore store) {
+        this.reader = reader;
+        this.store = store;
+    }
 
     sealed interface Result {}
 

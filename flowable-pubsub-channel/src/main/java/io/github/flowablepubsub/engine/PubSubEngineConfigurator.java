@@ -236,8 +236,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
         if (engine instanceof ProcessEngineConfigurationImpl processEngine) {
             InboxTransactions.registerMappers(processEngine.getSqlSessionFactory());
-            runtime = new PubSubRuntime(
-                    settings, channels, processEngine, eventRegistry, connections(eventRegistry), publisher);
+            Components node =
+                    new Components(settings, channels, processEngine, eventRegistry, connections(eventRegistry));
+            runtime = new PubSubRuntime(node, eventRegistry, publisher);
             JobHandler sendEvent = processEngine.getJobHandlers().get(AsyncSendEventJobHandler.TYPE);
             if (sendEvent != null) {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));

@@ -9,12 +9,23 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pauses and resumes inbound channels. */
-record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, PausedChannels paused) {
+final class ChannelControl {
     private static final Logger log = LoggerFactory.getLogger(ChannelControl.class);
+
+    private final InboxTransactions transactions;
+    private final ChannelRegistry channels;
+    private final PausedChannels paused;
+
+    ChannelControl(InboxTransactions transactions, ChannelRegistry channels, PausedChannels paused) {
+        this.transactions = transactions;
+        this.channels = channels;
+        this.paused = paused;
+    }
 
     void pause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
         if (!channels.isDeployed(channel)) {
@@ -61,5 +72,9 @@ record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, 
         }
         paused.refresh();
         return resumed;
+    }
+
+    List<ChannelPause> pauses() {
+        return paused.refresh();
     }
 }

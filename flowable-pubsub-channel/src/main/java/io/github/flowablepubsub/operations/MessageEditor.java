@@ -29,12 +29,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks and previews new content for a parked or waiting message, and writes it with its keys. */
 @Internal
-public record MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator, MessageStore store) {
+public final class MessageEditor {
     /** Pub/Sub's own limit. */
     private static final int MAX_BYTES = 10_000_000;
 
     private static final int MAX_RECEIVERS = 10;
     private static final int MAX_FIELD = 1000;
+
+    private final ChannelRegistry channels;
+    private final MessageReader reader;
+    private final Correlator correlator;
+    private final MessageStore store;
+
+    public MessageEditor(ChannelRegistry channels, MessageReader reader, Correlator correlator, MessageStore store) {
+        this.channels = channels;
+        this.reader = reader;
+        this.correlator = correlator;
+        this.store = store;
+    }
 
     private sealed interface Checked {}
 

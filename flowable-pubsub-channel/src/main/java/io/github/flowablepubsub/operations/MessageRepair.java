@@ -48,13 +48,7 @@ import org.slf4j.LoggerFactory;
  * waits is changed under the lock of its lane only, so never while it is in work. Thread safe.
  */
 @Internal
-public record MessageRepair(
-        InboxTransactions transactions,
-        ChannelRegistry channels,
-        Correlator correlator,
-        EventPublisher events,
-        CompositeFailureClassifier judge,
-        Consumer<Lane> relay) {
+public final class MessageRepair {
 
     /** How long a single change waits for messages of the same key that are in work. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -67,6 +61,28 @@ public record MessageRepair(
     private static final Duration PAUSE = Duration.ofMillis(25);
 
     private static final int MAX_ERROR = 2000;
+
+    private final InboxTransactions transactions;
+    private final ChannelRegistry channels;
+    private final Correlator correlator;
+    private final EventPublisher events;
+    private final CompositeFailureClassifier classifier;
+    private final Consumer<Lane> relay;
+
+    public MessageRepair(
+            InboxTransactions transactions,
+            ChannelRegistry channels,
+            Correlator correlator,
+            EventPublisher events,
+            CompositeFailureClassifier classifier,
+            Consumer<Lane> relay) {
+        this.transactions = transactions;
+        this.channels = channels;
+        this.correlator = correlator;
+        this.events = events;
+        this.classifier = classifier;
+        this.relay = relay;
+    }
 
     /** Opens a row as if it were new. What it waited for, or failed with, stays to be read until it is looked up. */
     static RowChange opened(InboxMessage row) {
@@ -308,7 +324,7 @@ public record MessageRepair(
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
                 // Another node can make the lane's lock row at the same moment.
-                boolean race = judge.isWorthAnotherTry(failure) || DatabaseFailures.isDuplicateKey(failure);
+                boolean race = classifier.isWorthAnotherTry(failure) || DatabaseFailures.isDuplicateKey(failure);
                 if (!race || ++races == MAX_TRIES) {
                     return failed(seen, failure);
                 }
@@ -366,7 +382,7 @@ public record MessageRepair(
     }
 
     private RepairResult failed(Seen seen, Throwable failure) {
-        if (judge.kind(failure) != FailureKind.PROCESS) {
+        if (classifier.kind(failure) != FailureKind.PROCESS) {
             log.debug("An operator's change of row {} failed", seen.id(), failure);
             return new Busy(
                     seen.id(),

@@ -478,7 +478,7 @@ public final class PubSubInboxService {
 
     /** Reads the current pauses of all channels from the database. */
     public List<ChannelPause> pauses() {
-        return control.paused().refresh();
+        return control.pauses();
     }
 
     /** Returns the usable inbound channels, whether or not this node consumes them. Never blocks. */

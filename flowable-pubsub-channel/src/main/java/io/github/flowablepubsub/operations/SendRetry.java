@@ -15,8 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes the job of a failed send executable. The event keeps its id. */
-record SendRetry(InboxTransactions transactions, InstanceQueries instances) {
+final class SendRetry {
     private static final Logger log = LoggerFactory.getLogger(SendRetry.class);
+
+    private final InboxTransactions transactions;
+    private final InstanceQueries instances;
+
+    SendRetry(InboxTransactions transactions, InstanceQueries instances) {
+        this.transactions = transactions;
+        this.instances = instances;
+    }
 
     boolean retry(String job, OperatorAction action) {
         try {

@@ -2,145 +2,103 @@ package io.github.flowablepubsub.relay;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
-import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.correlation.Correlator;
-import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
-import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
-import io.github.flowablepubsub.delivery.DeliveryAttempt;
-import io.github.flowablepubsub.delivery.DeliveryReporter;
-import io.github.flowablepubsub.delivery.DirectDelivery;
-import io.github.flowablepubsub.delivery.FailureClassifier;
+import io.github.flowablepubsub.delivery.DeliveryContext;
 import io.github.flowablepubsub.delivery.InboxDelivery;
 import io.github.flowablepubsub.delivery.MemoryWaits;
 import io.github.flowablepubsub.delivery.Rekeying;
-import io.github.flowablepubsub.delivery.RunningDeliveries;
-import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.DatabaseFailures;
-import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.MessageStore;
-import io.github.flowablepubsub.support.Threads;
-import io.github.flowablepubsub.wakeup.DoubleSubscriptions;
 import io.github.flowablepubsub.wakeup.MissedWakeUps;
-import io.github.flowablepubsub.wakeup.WakeUps;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages from the inbox into the engine: worker threads that take lanes, one thread that sweeps the table, one
- * that wakes waiting rows. Lanes that this node stored are offered directly and need no sweep.
+ * Moves stored messages into the engine. Workers take lanes from a queue. Lanes that this node has stored or woken are offered directly,
+ * and a sweep of the table finds the rest. Thread safe, but only one thread may sweep.
  */
 @Internal
 public final class Relay {
 
+    /** The interval at which {@link #resize} is to be called. */
+    public static final Duration RESIZE_INTERVAL = Duration.ofMillis(100);
+
+    /** Sweep intervals between two whole passes, which also find lost wake-ups: a minute by default. */
+    public static final int SWEEPS_PER_WHOLE_PASS = 12;
+
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
     private static final int QUEUE_CAPACITY = 50_000;
-
     private static final int MAX_REPAIRED = 100;
 
-    /** Sweeps between two looks at the deployed channels: a minute by default. */
-    private static final int REFRESH_EVERY = 12;
-
-    /** Between two sweeps of a backlog. {@link #SLOW_PAUSE} follows a sweep that found little. */
+    /** The pause between two sweeps of a backlog. */
     private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
 
+    /** The pause after a sweep of a backlog that found few new lanes. */
     private static final Duration SLOW_PAUSE = Duration.ofMillis(200);
+
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(2);
 
     /** Sweep intervals of failures until the relay counts as failing: 20 seconds by default. */
     private static final int FAILING_AFTER = 4;
 
+    private final DeliveryContext context;
     private final NodeCapacity capacity;
-    private final MemoryWaits memoryWaits;
-    private final RunningDeliveries deliveries;
-    private final FailureStreak deliveryFailures;
-    private final FailureStreak sweepFailures;
     private final Duration sweepInterval;
-    private final ChannelRegistry channels;
-    private final Runnable refreshChannels;
+    private final Predicate<ChannelId> paused;
     private final LaneQueue queue;
-    private final DeliveryReporter reporter;
+    private final MemoryWaits memoryWaits;
     private final InboxDelivery delivery;
-    private final DirectDelivery direct;
     private final Sweep sweep;
     private final MissedWakeUps missed;
-    private final WakeUps wakeUps;
-    private final List<Thread> threads = new CopyOnWriteArrayList<>();
-    private volatile Predicate<ChannelId> paused = channel -> false;
+    private final FailureStreak deliveryFailures;
+    private final FailureStreak sweepFailures;
 
-    private long lastRefresh;
-    private @Nullable RelayWorkers workers;
+    private long lastWholePass;
+    private volatile @Nullable RelayWorkers workers;
 
     /**
-     * @param refreshChannels has the deployed channels read again; runs about once a minute
+     * Creates a relay that is not started yet.
+     *
+     * @param paused only saves statements: the statement that claims a message enforces the pause
      */
     public Relay(
+            DeliveryContext context,
             NodeCapacity capacity,
-            RunningDeliveries deliveries,
+            Rekeying rekeying,
             Duration sweepInterval,
-            InboxTransactions transactions,
-            MessageStore store,
-            ChannelRegistry channels,
-            MessageReader reader,
-            Correlator correlator,
-            EventPublisher events,
-            FailureClassifier failures,
-            Runnable refreshChannels) {
+            Predicate<ChannelId> paused) {
+        this.context = context;
         this.capacity = capacity;
-        this.queue = new LaneQueue(QUEUE_CAPACITY, capacity::admitsWorker);
+        this.sweepInterval = sweepInterval;
+        this.paused = paused;
+        LaneQueue lanes = new LaneQueue(QUEUE_CAPACITY, capacity::admitsWorker);
+        this.queue = lanes;
         this.memoryWaits =
-                new MemoryWaits(capacity.delivering(), lane -> queue.offer(lane, ReadyLanes.Priority.GRANTED));
-        this.deliveries = deliveries;
+                new MemoryWaits(capacity.delivering(), lane -> lanes.offer(lane, ReadyLanes.Priority.GRANTED));
+        this.delivery = new InboxDelivery(context, rekeying, memoryWaits, lanes::offer);
+        this.sweep = new Sweep(context.transactions(), lanes, memoryWaits);
+        this.missed = new MissedWakeUps(
+                context.transactions(), context.channels(), lane -> lanes.offer(lane, ReadyLanes.Priority.BACKLOG));
         this.deliveryFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
         this.sweepFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
-        this.sweepInterval = sweepInterval;
-        this.channels = channels;
-        this.refreshChannels = refreshChannels;
-        this.reporter = new DeliveryReporter(events);
-        var attempts = new DeliveryAttempt.Shared(correlator, new CompositeFailureClassifier(failures), deliveries);
-        this.delivery = new InboxDelivery(
-                transactions, channels, attempts, reporter, new Rekeying(reader, store), memoryWaits, queue::offer);
-        this.direct = new DirectDelivery(transactions, channels, store, attempts, reporter, capacity);
-        this.sweep = new Sweep(transactions, queue, memoryWaits);
-        this.missed = new MissedWakeUps(transactions, channels, lane -> queue.offer(lane, ReadyLanes.Priority.BACKLOG));
-        this.wakeUps = new WakeUps(transactions, this::offer, new DoubleSubscriptions(transactions, channels, events));
-    }
-
-    /** Saves the statements for paused channels. The pause itself is enforced by the statement that claims a message. */
-    public void skip(Predicate<ChannelId> pausedChannels) {
-        paused = pausedChannels;
     }
 
     private boolean relays() {
         return capacity.concurrency().maxWorkers() > 0;
     }
 
-    /** Why deliveries or sweeps keep failing, whatever the message; never blocks. */
+    /** Returns why deliveries or sweeps keep failing, whatever the message. Never blocks. */
     public Optional<String> failure() {
         return deliveryFailures.lasting().or(sweepFailures::lasting);
-    }
-
-    /** Hears of new subscriptions. */
-    public Consumer<Change> wakeUps() {
-        return wakeUps::committed;
-    }
-
-    /** Delivers messages that have no row yet; null on a node that does not relay. */
-    public @Nullable DirectDelivery direct() {
-        return relays() ? direct : null;
     }
 
     /** Offers lanes that have new messages, after their commit. Never blocks. */
@@ -151,8 +109,8 @@ public final class Relay {
     }
 
     /**
-     * Offers a lane where an operator has changed a message; never blocks. Of thousands that are retried at once most are left to the
-     * sweeps: new messages must not queue behind all of them.
+     * Offers a lane in which an operator has changed a message. Never blocks. Most of a bulk retry is left to the sweeps, so that new
+     * messages do not queue behind all of it.
      */
     public void offerRepaired(Lane lane) {
         if (relays() && queue.ready(lane.channel()) < MAX_REPAIRED) {
@@ -160,86 +118,45 @@ public final class Relay {
         }
     }
 
-    /** Starts the threads; does nothing when they run. */
+    /** Starts the workers; does nothing if they run. */
     public synchronized void start() {
-        if (threads.isEmpty()) {
-            start("pubsub-wake-up", wakeUps::run);
-            start("pubsub-sweep", this::sweepUntilInterrupted);
-            RelayWorkers started = new RelayWorkers(capacity, queue, delivery, deliveryFailures);
-            workers = started;
-            start("pubsub-watchdog", () -> watchUntilInterrupted(started));
+        if (workers == null) {
+            queue.open();
+            workers = new RelayWorkers(capacity, queue, delivery, deliveryFailures);
+            resize();
         }
     }
 
-    /**
-     * Stops the threads. One that is in the middle of a message finishes it, up to the timeout; after that it is
-     * interrupted and its transaction rolls back.
-     */
+    /** Stops the workers. A running delivery may finish within the timeout; after that it is interrupted, and rolls back. */
     public synchronized void stop(Duration timeout) {
+        RelayWorkers stopping = workers;
         queue.close();
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             while (queue.running() > 0 && System.nanoTime() < deadline) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }
-            threads.forEach(Thread::interrupt);
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-            if (workers != null) {
-                workers.stop(Duration.ofSeconds(2));
-            }
-            for (Thread thread : threads) {
-                thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
+            if (stopping != null) {
+                stopping.stop(Duration.ofSeconds(2));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        workers = null;
         memoryWaits.releaseAll();
-        reporter.summarize();
-        threads.clear();
-        queue.open();
     }
 
-    /** Whether its threads run; never blocks. */
-    public boolean isRunning() {
-        return !threads.isEmpty() && threads.stream().allMatch(Thread::isAlive);
-    }
-
-    private void start(String name, Runnable body) {
-        Thread thread = Threads.thread(name, body);
-        threads.add(thread);
-        thread.start();
-    }
-
-    /** False after a stop, also for a thread whose step took longer than that waited. */
-    private boolean mayGoOn() {
-        return !Thread.currentThread().isInterrupted() && threads.contains(Thread.currentThread());
-    }
-
-    private void watchUntilInterrupted(RelayWorkers watched) {
-        try {
-            while (mayGoOn()) {
-                watched.resize(deliveries);
-                deliveries.watch();
-                memoryWaits.releaseUnclaimed();
-                TimeUnit.MILLISECONDS.sleep(RelayWorkers.RESIZE_INTERVAL.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Adapts the number of workers, and takes back memory that no worker has claimed. It needs no database. */
+    public void resize() {
+        RelayWorkers current = workers;
+        if (current != null) {
+            current.resize(context.running());
         }
+        memoryWaits.releaseUnclaimed();
     }
 
-    private void sweepUntilInterrupted() {
-        while (mayGoOn()) {
-            try {
-                sweepAndWait();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    /** Sweeps once, and waits for the sweep interval or until a channel needs the next page of its backlog. */
-    private void sweepAndWait() throws InterruptedException {
+    /** Sweeps once, then waits for the sweep interval or until a channel needs the next page of its backlog. */
+    public void sweepAndWait() throws InterruptedException {
         Sweep.Pass pass;
         try {
             pass = sweepOnce();
@@ -257,23 +174,17 @@ public final class Relay {
         }
     }
 
-    /** Without relaying it only refreshes the channels. */
     private Sweep.Pass sweepOnce() {
-        long since = System.nanoTime() - lastRefresh;
-        boolean whole = lastRefresh == 0
-                || since > sweepInterval.multipliedBy(REFRESH_EVERY).toNanos();
-        Sweep.Pass pass = sweep.due(
-                relays()
-                        ? channels.all().stream()
-                                .map(RegisteredChannel::id)
-                                .filter(paused.negate())
-                                .toList()
-                        : List.of(),
-                whole);
+        long since = System.nanoTime() - lastWholePass;
+        boolean whole = lastWholePass == 0
+                || since > sweepInterval.multipliedBy(SWEEPS_PER_WHOLE_PASS).toNanos();
+        List<ChannelId> channels = context.channels().all().stream()
+                .map(RegisteredChannel::id)
+                .filter(channel -> relays() && !paused.test(channel))
+                .toList();
+        Sweep.Pass pass = sweep.due(channels, whole);
         if (whole) {
-            lastRefresh = System.nanoTime();
-            reporter.summarize();
-            refreshChannels.run();
+            lastWholePass = System.nanoTime();
         }
         if (relays()) {
             missed.step(whole);

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
 
 /** The threads that deliver from the queue, from one start of the relay to its stop. There are more while process steps block. */
 final class RelayWorkers {
-    /** Between two calls of {@link #resize}. */
-    static final Duration RESIZE_INTERVAL = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
     private static final Duration BASE_PAUSE = Duration.ofMillis(50);

@@ -41,4 +41,8 @@ public final class PausedChannels {
                 .filter(pause -> pause.channelId().equals(channel))
                 .findFirst();
     }
+
+    public boolean contains(ChannelId channel) {
+        return find(channel).isPresent();
+    }
 }

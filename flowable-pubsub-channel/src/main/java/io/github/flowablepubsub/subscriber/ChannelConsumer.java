@@ -21,8 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,19 +37,18 @@ final class ChannelConsumer {
 
     private static final Logger log = LoggerFactory.getLogger(ChannelConsumer.class);
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
-
     /** Until the next start, after one that failed. */
     private static final Duration RESTART = Duration.ofSeconds(3);
 
     private final RegisteredChannel channel;
     private final String subscription;
     private final MessageIntake intake;
-    private final ConsumerManager.Shared shared;
+    private final IntakeContext context;
+    private final PullContext pull;
     private final StreamFlowControl flow;
 
-    private final AtomicInteger inHand = new AtomicInteger();
-    private @Nullable Future<?> looks;
+    private final AtomicInteger outstanding = new AtomicInteger();
+    private final AtomicBoolean checking = new AtomicBoolean();
 
     /** When the last message was answered, or the first one came in. */
     private volatile Instant progress = Instant.now();
@@ -78,47 +75,64 @@ final class ChannelConsumer {
     private final StallDetector stalls;
 
     ChannelConsumer(
-            RegisteredChannel channel, String subscription, MessageIntake intake, ConsumerManager.Shared shared) {
-        this.flow = new StreamFlowControl(channel.config().consumer(), shared.capacity());
+            RegisteredChannel channel,
+            String subscription,
+            MessageIntake intake,
+            IntakeContext context,
+            PullContext pull) {
+        this.pull = pull;
+        this.flow = new StreamFlowControl(channel.config().consumer(), context.capacity());
 
         this.channel = channel;
         this.subscription = subscription;
         this.intake = intake;
-        this.shared = shared;
-        this.check = new SubscriptionCheck(subscription, shared.connections());
-        this.stalls = new StallDetector(channel.id(), shared.maxSilence());
+        this.context = context;
+        this.check = new SubscriptionCheck(subscription, pull.connections());
+        this.stalls = new StallDetector(channel.id(), pull.maxSilence());
     }
 
     void start() {
-        shared.connections().autoCreate().subscription(subscription);
-        looks = shared.scheduler()
-                .scheduleWithFixedDelay(Threads.surviving(this::look), 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
-        check(channel);
+        pull.connections().autoCreate().subscription(subscription);
+        requestCheck();
+        checkSubscription(channel);
+    }
+
+    /** Checks the subscriber on a scheduler thread, unless the previous check still runs. */
+    void requestCheck() {
+        if (condition.state() != State.STOPPED && checking.compareAndSet(false, true)) {
+            context.scheduler().execute(Threads.surviving(() -> {
+                try {
+                    checkSubscriber();
+                } finally {
+                    checking.set(false);
+                }
+            }));
+        }
     }
 
     /** Compares the channel as it is deployed now with the settings of the subscription, on a thread of its own. */
-    void check(RegisteredChannel current) {
+    void checkSubscription(RegisteredChannel current) {
         check.start(current);
     }
 
-    private void look() {
+    private void checkSubscriber() {
         try {
             if (check.isDue()) {
-                check(shared.channels().find(channel.id()).orElse(channel));
+                checkSubscription(context.channels().find(channel.id()).orElse(channel));
             }
             draining.removeIf(PullSession::stopIfDrained);
             PullSession current = session;
             Throwable failure = current == null ? null : current.failure();
-            if (inHand.get() == 0) {
+            if (outstanding.get() == 0) {
                 flow.reset();
             }
-            String pause = shared.pauses().reason(channel.id());
+            String pause = context.pauses().reason(channel.id());
             if (pause != null) {
                 pause(pause);
             } else if (current == null) {
                 if (Instant.now().isAfter(nextStart)) {
-                    shared.store().probe(); // without the lock: it may take as long as the pool's timeout
-                    shared.pauses().refresh(channel);
+                    context.store().probe(); // without the lock: it may take as long as the pool's timeout
+                    context.pauses().refresh(channel);
                     connect();
                 }
             } else if (failure != null) {
@@ -136,7 +150,7 @@ final class ChannelConsumer {
     private synchronized void connect() throws IOException {
         if (condition.state() == State.STOPPED
                 || Instant.now().isBefore(nextStart)
-                || shared.pauses().reason(channel.id()) != null) {
+                || context.pauses().reason(channel.id()) != null) {
             return; // stopped, paused, or the database was away again, since it was asked
         }
         if (condition.state() == State.PAUSED) {
@@ -162,11 +176,11 @@ final class ChannelConsumer {
                 flow.clientLimits(),
                 List.of(pulling.streams, flow),
                 deliveryThreads());
-        return shared.subscribers().build(source, receivers);
+        return pull.subscribers().build(source, receivers);
     }
 
     private PubSubConnection connection() {
-        return shared.connections().inbound(channel.id().key(), channel.config().connection());
+        return pull.connections().inbound(channel.id().key(), channel.config().connection());
     }
 
     /** An old emulator goes on sending messages to a stream that was closed. */
@@ -179,13 +193,13 @@ final class ChannelConsumer {
             return 0;
         }
         var consumer = channel.config().consumer();
-        int threads = shared.deliveryThreads() * consumer.parallelPullCount();
+        int threads = pull.deliveryThreads() * consumer.parallelPullCount();
         int cap = consumer.maxConcurrentDeliveries();
         return cap == 0 ? threads : Math.min(threads, cap);
     }
 
     private void receive(PullSession from, NackedKeys nackedKeys, PubsubMessage message, AckReplyConsumer reply) {
-        progress = inHand.getAndIncrement() == 0 ? Instant.now() : progress;
+        progress = outstanding.getAndIncrement() == 0 ? Instant.now() : progress;
         from.outstanding.incrementAndGet();
         int size = message.getSerializedSize();
         Received received = new Received(
@@ -193,7 +207,7 @@ final class ChannelConsumer {
                 reply,
                 () -> answered(from, size),
                 new AtomicBoolean(),
-                new KeyReader(shared.reader(), null),
+                new KeyReader(context.reader(), null),
                 from,
                 nackedKeys);
         if (!from.isAbandoned()) {
@@ -226,14 +240,14 @@ final class ChannelConsumer {
         from.outstanding.decrementAndGet();
         flow.answered(size);
         progress = Instant.now();
-        inHand.decrementAndGet();
+        outstanding.decrementAndGet();
     }
 
     /** While the database is away, messages are given back after {@code patience}. So something else must hang. */
     private boolean hangs() {
-        Duration longest = shared.patience().multipliedBy(2);
+        Duration longest = context.patience().multipliedBy(2);
         return channel.config().policy().ack() == Ack.AFTER_STORE
-                && inHand.get() > 0
+                && outstanding.get() > 0
                 && progress.plus(longest).isBefore(Instant.now());
     }
 
@@ -244,10 +258,10 @@ final class ChannelConsumer {
             pulling.retireConnection();
             restart(dead);
         } else if (hangs()) {
-            String error =
-                    inHand + " outstanding messages are neither stored nor nacked. The database, or a bean that the"
-                            + " channel names, does not return. Look at thread pubsub-store-"
-                            + channel.id().key();
+            String error = outstanding
+                    + " outstanding messages are neither stored nor nacked. The database, or a bean that the"
+                    + " channel names, does not return. Look at thread pubsub-store-"
+                    + channel.id().key();
             become(State.CONNECTING, progress, error);
         } else if (current.areServed()) {
             become(State.RUNNING, Instant.now(), check.fatalFinding());
@@ -255,13 +269,13 @@ final class ChannelConsumer {
                 current.finish();
             }
             // A subscriber with messages in hand may be at the limit of its flow control, and silent for that.
-            if (!shared.maxSilence().isZero() && inHand.get() == 0 && canRenew(current)) {
-                current.renewSilent(shared.maxSilence(), stalls::renewing);
+            if (!pull.maxSilence().isZero() && outstanding.get() == 0 && canRenew(current)) {
+                current.renewSilent(pull.maxSilence(), stalls::renewing);
             }
         } else {
             if (current.takeNotFound()) {
                 // An emulator forgets everything when it restarts.
-                shared.connections().autoCreate().subscription(subscription);
+                pull.connections().autoCreate().subscription(subscription);
             }
             String trouble = current.trouble();
             if (trouble != null) {
@@ -297,11 +311,11 @@ final class ChannelConsumer {
                 failureReported = false;
                 reminders.reset();
                 log.info("Channel {} consumes {} again", channel.id(), subscription);
-                shared.events().publish(new InboxEvent.ConsumerRecovered(channel.id(), subscription));
+                context.events().publish(new InboxEvent.ConsumerRecovered(channel.id(), subscription));
             }
         } else if (reminders.allows(subscription)) {
             if (!failureReported) {
-                shared.events().publish(new InboxEvent.ConsumerFailed(channel.id(), subscription, error));
+                context.events().publish(new InboxEvent.ConsumerFailed(channel.id(), subscription, error));
             }
             failureReported = true;
             log.warn(
@@ -318,15 +332,13 @@ final class ChannelConsumer {
         List<PullSession> sessions = new ArrayList<>();
         synchronized (this) {
             condition = new Condition(State.STOPPED, Instant.now(), null);
-            if (looks != null) {
-                looks.cancel(false);
-            }
+
             sessions.addAll(draining);
             Optional.ofNullable(session).ifPresent(sessions::add);
             sessions.forEach(PullSession::stop);
         }
-        intake.stop(shared.stopTimeout().toMillis());
-        long end = System.nanoTime() + shared.stopTimeout().toNanos();
+        intake.stop(pull.stopTimeout().toMillis());
+        long end = System.nanoTime() + pull.stopTimeout().toNanos();
         for (PullSession stopping : sessions) {
             try {
                 stopping.awaitStopped(end);

@@ -2,20 +2,15 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.connection.Connections;
-import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.delivery.DirectDelivery;
-import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.pipeline.MessageReader;
-import io.github.flowablepubsub.relay.Relay;
-import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,31 +34,13 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
 
     private static final Logger log = LoggerFactory.getLogger(ConsumerManager.class);
 
-    /**
-     * What consumers share.
-     *
-     * @param stopTimeout how long storing may take when it stops, and then the client
-     * @param patience how long messages are kept in hand while the database is away, before they are given back
-     * @param maxSilence after which a stream that delivers nothing is replaced; zero for never
-     * @param deliveryThreads of each subscription with {@code policy.ack: afterCorrelation}
-     */
-    public record Shared(
-            ChannelRegistry channels,
-            Connections connections,
-            MessageReader reader,
-            MessageStore store,
-            Relay relay,
-            ScheduledExecutorService scheduler,
-            Duration stopTimeout,
-            Duration patience,
-            Duration maxSilence,
-            int deliveryThreads,
-            EventPublisher events,
-            SubscriberFactory subscribers,
-            ConsumerPauses pauses,
-            NodeCapacity capacity) {}
+    /** The interval at which {@link #checkConsumers} is to be called. */
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private final Shared shared;
+    private final IntakeContext context;
+    private final PullContext pull;
+    private final Consumer<Collection<Lane>> relay;
+    private final @Nullable DirectDelivery direct;
     private final Map<ChannelId, Consumers> consumers = new ConcurrentHashMap<>();
 
     /** Deployed channels that cannot be used and have no consumer. Metrics report them as down. */
@@ -73,14 +51,32 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
     /** The consumers of a channel, one for each subscription. */
     private record Consumers(RegisteredChannel channel, List<ChannelConsumer> all) {}
 
-    public ConsumerManager(Shared shared) {
-        this.shared = shared;
+    /**
+     * Creates a manager that is not started yet.
+     *
+     * @param relay takes the lanes that have new rows
+     * @param direct delivers for channels with {@code policy.ack: afterCorrelation}; null on a node that delivers nothing
+     */
+    public ConsumerManager(
+            IntakeContext context,
+            PullContext pull,
+            Consumer<Collection<Lane>> relay,
+            @Nullable DirectDelivery direct) {
+        this.context = context;
+        this.pull = pull;
+        this.relay = relay;
+        this.direct = direct;
+    }
+
+    /** Has each consumer check its subscriber, on a thread of its own so that one that blocks delays no other. */
+    public void checkConsumers() {
+        consumers.values().forEach(some -> some.all().forEach(ChannelConsumer::requestCheck));
     }
 
     /** Starts the consumers of all channels; later ones start as they are deployed. */
     public synchronized void start() {
         running = true;
-        shared.channels().consuming().forEach(this::channelAvailable);
+        context.channels().consuming().forEach(this::channelAvailable);
         channelsReconciled();
     }
 
@@ -106,7 +102,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         for (Consumers one : some) {
             ChannelId channel = one.channel().id();
             consumers.remove(channel);
-            shared.events().measure(measures -> measures.consumesNoMore(channel));
+            context.events().measure(measures -> measures.consumesNoMore(channel));
             log.info("Channel {} consumes no more", channel);
         }
     }
@@ -125,12 +121,11 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         if (!running) {
             return;
         } else if (current != null && sameConsumers(current.channel(), channel)) {
-            current.all().forEach(consumer -> consumer.check(channel));
+            current.all().forEach(consumer -> consumer.checkSubscription(channel));
             return;
         }
         channelGone(channel.id());
-        if (channel.config().policy().ack() == Ack.AFTER_CORRELATION
-                && shared.relay().direct() == null) {
+        if (channel.config().policy().ack() == Ack.AFTER_CORRELATION && direct == null) {
             log.info(
                     "Channel {} is not consumed by this node: with policy.ack afterCorrelation it needs the relay, and"
                             + " flowable.pubsub.relay.enabled is false",
@@ -149,16 +144,16 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         BooleanSupplier paused = () ->
                 started.all().stream().anyMatch(consumer -> consumer.status().state() == ConsumerStatus.State.PAUSED);
         reportedDown.remove(channel.id());
-        shared.events().measure(measures -> measures.consumes(channel.id(), up, paused));
+        context.events().measure(measures -> measures.consumes(channel.id(), up, paused));
         log.info("Channel {} consumes {}", channel.id(), String.join(", ", channel.subscriptions()));
     }
 
     private ChannelConsumer consumer(RegisteredChannel channel, String subscription) {
-        DirectDelivery direct = shared.relay().direct();
+
         MessageIntake intake = channel.config().policy().ack() == Ack.AFTER_STORE || direct == null
-                ? new StoreThenAck(channel.id(), shared)
-                : new DeliverThenAck(channel.id(), shared, direct);
-        return new ChannelConsumer(channel, subscription, intake, shared);
+                ? new StoreThenAck(channel.id(), context, relay)
+                : new DeliverThenAck(channel.id(), context, direct);
+        return new ChannelConsumer(channel, subscription, intake, context, pull);
     }
 
     private static boolean sameConsumers(RegisteredChannel a, RegisteredChannel b) {
@@ -179,11 +174,11 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
     @Override
     public synchronized void channelsReconciled() {
         Set<ChannelId> down =
-                new HashSet<>(running ? shared.channels().unusable().keySet() : Set.of());
+                new HashSet<>(running ? context.channels().unusable().keySet() : Set.of());
         down.removeAll(consumers.keySet());
         Sets.difference(reportedDown, down)
-                .forEach(channel -> shared.events().measure(measures -> measures.consumesNoMore(channel)));
-        Sets.difference(down, reportedDown).forEach(channel -> shared.events()
+                .forEach(channel -> context.events().measure(measures -> measures.consumesNoMore(channel)));
+        Sets.difference(down, reportedDown).forEach(channel -> context.events()
                 .measure(measures -> measures.consumes(channel, () -> false, () -> false)));
         reportedDown.clear();
         reportedDown.addAll(down);

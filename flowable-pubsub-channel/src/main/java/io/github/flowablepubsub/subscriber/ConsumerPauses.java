@@ -74,7 +74,7 @@ public final class ConsumerPauses {
     /** Blocks until a channel that a delivery has found paused is resumed, or the wait is cancelled. */
     void awaitResume(ChannelId channel, BooleanSupplier cancelled) {
         try {
-            if (paused.find(channel).isEmpty()) {
+            if (!paused.contains(channel)) {
                 paused.refresh(); // another node has paused it
             }
         } catch (RuntimeException e) {
@@ -82,7 +82,7 @@ public final class ConsumerPauses {
         }
         do {
             Uninterruptibles.sleepUninterruptibly(UNTIL_NEXT_CHECK);
-        } while (paused.find(channel).isPresent() && !cancelled.getAsBoolean());
+        } while (paused.contains(channel) && !cancelled.getAsBoolean());
     }
 
     /** Such a channel stores nothing that it can't deliver, and nacks would use up Pub/Sub's delivery attempts. */

@@ -16,8 +16,8 @@ final class DeliverThenAck extends MessageIntake {
 
     private volatile boolean stopping;
 
-    DeliverThenAck(ChannelId channel, ConsumerManager.Shared shared, DirectDelivery delivery) {
-        super(channel, shared);
+    DeliverThenAck(ChannelId channel, IntakeContext context, DirectDelivery delivery) {
+        super(channel, context);
         this.delivery = delivery;
     }
 
@@ -37,14 +37,14 @@ final class DeliverThenAck extends MessageIntake {
 
     /** Holds the message for as long as the channel is paused, and for a while if the database is unavailable. */
     private void deliverPatiently(Received received) {
-        long end = System.nanoTime() + shared.patience().toNanos();
+        long end = System.nanoTime() + context.patience().toNanos();
         while (!isStopped(received)) {
-            RegisteredChannel current = shared.channels().find(channel).orElse(null);
+            RegisteredChannel current = context.channels().find(channel).orElse(null);
             DirectDelivery.Result result =
                     current == null ? DirectDelivery.Result.REJECTED : deliver(current, received);
             if (result == DirectDelivery.Result.PAUSED) {
-                shared.pauses().awaitResume(channel, () -> isStopped(received));
-                end = System.nanoTime() + shared.patience().toNanos();
+                context.pauses().awaitResume(channel, () -> isStopped(received));
+                end = System.nanoTime() + context.patience().toNanos();
             } else if (result == DirectDelivery.Result.DATABASE_AWAY && System.nanoTime() - end < 0) {
                 Uninterruptibles.sleepUninterruptibly(PAUSE);
             } else {
@@ -61,7 +61,7 @@ final class DeliverThenAck extends MessageIntake {
 
     private DirectDelivery.Result deliver(RegisteredChannel current, Received received) {
         long bytes = received.size() + current.inflatedSize(received.message().getData());
-        return shared.capacity().delivering().withRoomFor(channel, bytes, () -> {
+        return context.capacity().delivering().withRoomFor(channel, bytes, () -> {
             List<Item> read = read(current, List.of(received));
             if (read == null) {
                 return DirectDelivery.Result.DATABASE_AWAY;

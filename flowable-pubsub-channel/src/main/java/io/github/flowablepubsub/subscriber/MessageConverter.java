@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the keys of Pub/Sub's messages and makes rows of them. A message that can't be read is kept raw. */
-record MessageConverter(MessageStore store) {
+final class MessageConverter {
 
     private static final Logger log = LoggerFactory.getLogger(MessageConverter.class);
 
@@ -41,6 +41,12 @@ record MessageConverter(MessageStore store) {
     private static final String DEAD_LETTER_SOURCE = "CloudPubSubDeadLetterSource";
 
     private static final int MAX_ERROR = 2000;
+
+    private final MessageStore store;
+
+    MessageConverter(MessageStore store) {
+        this.store = store;
+    }
 
     /**
      * Makes a row of a message.

@@ -30,7 +30,7 @@ abstract class MessageIntake {
     record Item(Received received, NewMessage row) {}
 
     final ChannelId channel;
-    final ConsumerManager.Shared shared;
+    final IntakeContext context;
     final MessageConverter converter;
     final AtomicLong stored = new AtomicLong();
     final AtomicLong duplicates = new AtomicLong();
@@ -38,11 +38,11 @@ abstract class MessageIntake {
     volatile @Nullable Instant lastMessage;
     private final DuplicateCounter duplicateCounter;
 
-    MessageIntake(ChannelId channel, ConsumerManager.Shared shared) {
+    MessageIntake(ChannelId channel, IntakeContext context) {
         this.channel = channel;
-        this.shared = shared;
-        this.converter = new MessageConverter(shared.store());
-        this.duplicateCounter = new DuplicateCounter(channel, shared.store(), shared.scheduler());
+        this.context = context;
+        this.converter = new MessageConverter(context.store());
+        this.duplicateCounter = new DuplicateCounter(channel, context.store(), context.scheduler());
     }
 
     /** Takes a message over from the client's thread. */
@@ -61,7 +61,7 @@ abstract class MessageIntake {
     /** Makes rows of messages, with the event definitions that are deployed now; null when the database does not answer. */
     final @Nullable List<Item> read(RegisteredChannel current, List<Received> messages) {
         try {
-            shared.reader().refresh();
+            context.reader().refresh();
             return messages.stream()
                     .map(received -> new Item(received, converter.convert(current, received)))
                     .toList();
@@ -76,12 +76,12 @@ abstract class MessageIntake {
         count(result.fresh().size(), result.duplicateIds().size());
         for (String conflict : result.ignoredConflicts()) {
             log.warn("{}. Channel {} drops it as a duplicate (policy.deduplication.onConflict)", conflict, channel);
-            shared.events().measure(m -> m.conflicts(channel, 1));
+            context.events().measure(m -> m.conflicts(channel, 1));
         }
         for (NewMessage row : result.fresh()) {
             Reason reason = row.reason();
             if (reason == Reason.FILTERED) {
-                shared.events().publish(new InboxEvent.Discarded(identity(row), reason, null));
+                context.events().publish(new InboxEvent.Discarded(identity(row), reason, null));
             } else if (reason != null) {
                 log.warn(
                         "Message parked as {} (channel {}, message {}): {}. {} Retry or discard it with PubSubInboxService, or by"
@@ -92,7 +92,7 @@ abstract class MessageIntake {
                         row.error(),
                         Reason.advice(reason.name()));
 
-                shared.events().publish(new InboxEvent.Parked(identity(row), reason, null));
+                context.events().publish(new InboxEvent.Parked(identity(row), reason, null));
             }
         }
         if (!result.duplicateIds().isEmpty()) {
@@ -113,7 +113,7 @@ abstract class MessageIntake {
         stored.addAndGet(newMessages);
         duplicates.addAndGet(duplicateMessages);
         lastMessage = Instant.now();
-        shared.events().measure(m -> m.received(channel, newMessages + duplicateMessages, duplicateMessages));
+        context.events().measure(m -> m.received(channel, newMessages + duplicateMessages, duplicateMessages));
     }
 
     /** Nacks those that are not answered yet, and keeps later messages of their ordering keys from overtaking them. */
@@ -128,7 +128,7 @@ abstract class MessageIntake {
         int count = (int) messages.stream().filter(Received::nack).count();
         if (count > 0) {
             nacked.addAndGet(count);
-            shared.events().measure(m -> m.nacked(channel, count));
+            context.events().measure(m -> m.nacked(channel, count));
         }
     }
 }

@@ -16,6 +16,7 @@ import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,7 @@ final class StoreThenAck extends MessageIntake {
     private static final int MAX_NAMED = 20;
 
     private final LinkedBlockingQueue<Received> incoming = new LinkedBlockingQueue<>();
+    private final Consumer<Collection<Lane>> relay;
     private final ExecutorService thread;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean stopping;
@@ -70,8 +73,9 @@ final class StoreThenAck extends MessageIntake {
     private final LogLimit<ChannelId> unstorableLines = LogLimit.perMinute(1);
     private final LogLimit<ChannelId> hookLines = LogLimit.perMinute(1);
 
-    StoreThenAck(ChannelId channel, ConsumerManager.Shared shared) {
-        super(channel, shared);
+    StoreThenAck(ChannelId channel, IntakeContext context, Consumer<Collection<Lane>> relay) {
+        super(channel, context);
+        this.relay = relay;
         this.thread = Threads.onDemand("pubsub-store-" + channel.key(), 1);
     }
 
@@ -197,11 +201,11 @@ final class StoreThenAck extends MessageIntake {
 
     /** Tries until the database answers. After a while everything in hand is given back. */
     private void storeWithPatience(List<Received> batch) {
-        long deadline = System.nanoTime() + shared.patience().toNanos();
+        long deadline = System.nanoTime() + context.patience().toNanos();
         List<Received> left = batch;
         refusedByHook.clear();
         while (!left.isEmpty()) {
-            RegisteredChannel current = shared.channels().find(channel).orElse(null);
+            RegisteredChannel current = context.channels().find(channel).orElse(null);
             if (current == null || storeWithinMemory(current, left)) {
                 return; // all answered, or undeployed meanwhile: Pub/Sub keeps them
             }
@@ -228,7 +232,7 @@ final class StoreThenAck extends MessageIntake {
                 .mapToLong(received -> current.inflatedSize(received.message().getData()))
                 .max()
                 .orElse(0);
-        return shared.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
+        return context.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
     }
 
     /** Reads the keys of these messages, and stores and answers them in their order. Returns false when the database is away. */
@@ -238,7 +242,7 @@ final class StoreThenAck extends MessageIntake {
         boolean stored = items != null && storeOrSplit(current, items, false);
         if (stored) {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
-            shared.events().measure(m -> m.stored(channel, took));
+            context.events().measure(m -> m.stored(channel, took));
         }
         return stored;
     }
@@ -288,11 +292,11 @@ final class StoreThenAck extends MessageIntake {
     private boolean isAway(Throwable failure, List<Item> items) {
         if (HookFailedException.isCauseOf(failure)) {
             return DatabaseFailures.kind(failure) != FailureKind.PROCESS
-                    || shared.store().isAway();
+                    || context.store().isAway();
         }
         long bytes = items.stream().mapToLong(item -> item.received().size()).sum();
         boolean tooLarge = bytes >= LARGE && DatabaseFailures.breaksConnection(failure);
-        return tooLarge ? shared.store().isAway() : DatabaseFailures.isDatabasesFault(failure);
+        return tooLarge ? context.store().isAway() : DatabaseFailures.isDatabasesFault(failure);
     }
 
     /** The message as raw bytes without keys, or unchanged if the connection broke. */
@@ -345,8 +349,7 @@ final class StoreThenAck extends MessageIntake {
     private void commitAndAck(RegisteredChannel current, List<Item> items) {
         Deduplicated result = commit(current, items.stream().map(Item::row).toList());
         items.forEach(item -> item.received().ack());
-        shared.relay()
-                .offer(result.fresh().stream().map(NewMessage::lane).distinct().toList());
+        relay.accept(result.fresh().stream().map(NewMessage::lane).distinct().toList());
         committed(result);
     }
 
@@ -354,7 +357,7 @@ final class StoreThenAck extends MessageIntake {
 
         for (int collisions = 1; ; collisions++) {
             try {
-                return shared.store().store(channel, rows, KeyReader.keyPolicy(current));
+                return context.store().store(channel, rows, KeyReader.keyPolicy(current));
             } catch (RuntimeException e) {
                 boolean collision = DatabaseFailures.isDuplicateKey(e) || DatabaseFailures.kind(e) == FailureKind.RACE;
                 if (!collision || collisions >= MAX_COLLISIONS) {

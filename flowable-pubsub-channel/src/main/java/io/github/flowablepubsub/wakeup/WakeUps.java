@@ -63,18 +63,12 @@ public final class WakeUps {
         }
     }
 
-    /** Runs until interrupted. */
-    public void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                List<Change> batch = new ArrayList<>();
-                batch.add(changes.take());
-                changes.drainTo(batch, MAX_BATCH);
-                wake(new LinkedHashSet<>(batch));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    /** Waits for committed changes, and opens the rows that wait for them. For one thread only. */
+    public void awaitAndWake() throws InterruptedException {
+        List<Change> batch = new ArrayList<>();
+        batch.add(changes.take());
+        changes.drainTo(batch, MAX_BATCH);
+        wake(new LinkedHashSet<>(batch));
     }
 
     private void wake(Set<Change> batch) throws InterruptedException {

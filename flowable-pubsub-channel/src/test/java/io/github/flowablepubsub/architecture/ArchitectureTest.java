@@ -100,7 +100,17 @@ class ArchitectureTest {
     @Test
     void messagesKnowOnlyTheDatabasesClock() {
         assertThat(CLASSES.stream()
-                        .filter(c -> Set.of("inbox", "correlation", "delivery", "operations")
+                        .filter(c -> Set.of(
+                                        "inbox",
+                                        "store",
+                                        "correlation",
+                                        "delivery",
+                                        "capacity",
+                                        "relay",
+                                        "wakeup",
+                                        "operations",
+                                        "instances",
+                                        "retention")
                                 .contains(part(c.getPackageName())))
                         .filter(c -> !c.isEquivalentTo(TableState.class))
                         .flatMap(c -> c.getMethodCallsFromSelf().stream())

@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.store.InboxTransactions;
+
+/** What every delivery of a node works with, in both ack modes. */
+@Internal
+public record DeliveryContext(
+        InboxTransactions transactions,
+        ChannelRegistry channels,
+        Correlator correlator,
+        CompositeFailureClassifier failures,
+        RunningDeliveries running,
+        DeliveryReporter reporter) {}

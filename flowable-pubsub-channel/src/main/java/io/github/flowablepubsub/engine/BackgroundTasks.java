@@ -1,0 +1,143 @@
+package io.github.flowablepubsub.engine;
+
+import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.channel.ChannelConfigReader;
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.retention.Retention;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.subscriber.ConsumerManager;
+import io.github.flowablepubsub.subscriber.ConsumerPauses;
+import io.github.flowablepubsub.support.Threads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and runs all recurring work of a node, from one start to its stop. */
+final class BackgroundTasks {
+
+    private static final Logger log = LoggerFactory.getLogger(PubSubRuntime.class);
+
+    private static final Duration READ_PAUSES = Duration.ofSeconds(5);
+
+    /** Instances are checked at least every 30 seconds, so that an overdue one is reported within a minute. */
+    private static final int PAUSE_READS_PER_INSTANCE_CHECK = 6;
+
+    private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    /** One pass of a loop, with its wait. */
+    private interface Pass {
+        void run() throws InterruptedException;
+    }
+
+    private final ScheduledExecutorService scheduler;
+    private final List<Thread> loops = new CopyOnWriteArrayList<>();
+    private final List<Future<?>> scheduled = new ArrayList<>();
+    private volatile boolean stopped;
+
+    BackgroundTasks(ScheduledExecutorService scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    void start(Components node, ChannelRefresh channels) {
+        PubSubSettings settings = node.settings;
+        Duration sweep = settings.sweepInterval;
+        Duration wholePass = sweep.multipliedBy(Relay.SWEEPS_PER_WHOLE_PASS);
+        Duration pauses = Comparators.min(READ_PAUSES, sweep);
+
+        // Each loop has a thread of its own, because the watchdog must never wait for the database.
+        loop("pubsub-wake-up", node.wakeUps::awaitAndWake);
+        loop("pubsub-sweep", node.relay::sweepAndWait);
+        loop("pubsub-watchdog", () -> {
+            node.relay.resize();
+            node.delivery.running().watch();
+            TimeUnit.MILLISECONDS.sleep(Relay.RESIZE_INTERVAL.toMillis());
+        });
+
+        every(MARK_INTERVAL, "mark long deliveries", () -> node.delivery
+                .running()
+                .markLongOnes(node.transactions));
+        every(pauses, "read the paused channels", node.paused::refresh);
+        every(sweep, "compare parked messages with their dead-letter jobs", () -> node.jobs.compare(node.transactions));
+        every(
+                pauses.multipliedBy(PAUSE_READS_PER_INSTANCE_CHECK),
+                "check for overdue instances and unsent events",
+                node.monitor::check);
+        every(wholePass, "read the deployed channels", channels::refresh);
+        every(wholePass, "summarize the log", node.delivery.reporter()::summarize);
+
+        if (settings.retentionEnabled) {
+            Retention retention = new Retention(node.transactions, settings.archiveHooks);
+            ChannelPolicy undeployed =
+                    new ChannelConfigReader(settings.placeholders, settings.channelDefaults).defaultPolicy();
+            every(
+                    settings.retentionInterval,
+                    "clear and remove finished messages",
+                    () -> retention.run(node.channels, undeployed));
+            every(
+                    settings.retentionInterval,
+                    "remove old audit entries",
+                    () -> retention.purgeAudit(settings.auditRetention));
+        }
+        if (settings.subscriberEnabled) {
+            every(ConsumerPauses.INTERVAL, "count the backlog of channels", node.consumerPauses::refresh);
+            every(ConsumerManager.CHECK_INTERVAL, "check the consumers", node.consumers::checkConsumers);
+        }
+    }
+
+    /** Interrupts all tasks, and waits a moment for the loops. */
+    void stop() {
+        stopped = true;
+        scheduled.forEach(task -> task.cancel(true));
+        loops.forEach(Thread::interrupt);
+        long end = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (Thread loop : loops) {
+                loop.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns whether the threads of all loops are alive. Never blocks. */
+    boolean areLoopsAlive() {
+        return !stopped && !loops.isEmpty() && loops.stream().allMatch(Thread::isAlive);
+    }
+
+    private void loop(String threadName, Pass pass) {
+        Thread thread = Threads.thread(threadName, () -> {
+            try {
+                while (!stopped) { // a driver may swallow the interrupt
+                    pass.run();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        thread.start();
+        loops.add(thread);
+    }
+
+    /** Runs the work at once, and then with this pause between two runs. A failure is logged. */
+    private void every(Duration pause, String what, Runnable work) {
+        Runnable logging = () -> {
+            try {
+                work.run();
+            } catch (RuntimeException | Error e) {
+                if (!stopped) {
+                    log.warn("Can't {}; trying again in {}: {}", what, pause, DatabaseFailures.summary(e));
+                }
+            }
+        };
+        scheduled.add(scheduler.scheduleWithFixedDelay(
+                Threads.surviving(logging), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
+    }
+}

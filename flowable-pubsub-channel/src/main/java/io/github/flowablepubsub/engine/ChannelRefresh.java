@@ -1,0 +1,83 @@
+package io.github.flowablepubsub.engine;
+
+import io.github.flowablepubsub.inbox.InboxGroups;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings a running node's channels in line with what is deployed, and warns about the messages of undeployed ones. Thread safe. */
+final class ChannelRefresh {
+
+    private static final Logger log = LoggerFactory.getLogger(PubSubRuntime.class);
+
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    private final Components node;
+    private final EventRegistryEngineConfiguration registry;
+    private final BooleanSupplier running;
+
+    /** Whether a channel may have been undeployed since the last warning. */
+    private volatile boolean undeployed;
+
+    ChannelRefresh(Components node, EventRegistryEngineConfiguration registry, BooleanSupplier running) {
+        this.node = node;
+        this.registry = registry;
+        this.running = running;
+    }
+
+    /** Reads the channels, and has the next refresh check for any that were undeployed while this node was down. */
+    void refreshAtStart() {
+        refresh();
+        undeployed = true;
+    }
+
+    /** Refreshes on another thread. */
+    void refreshSoon() {
+        schedule(Duration.ZERO);
+    }
+
+    /** Refreshes on this thread. If the database fails, another thread tries again. */
+    void refresh() {
+        if (!running.getAsBoolean()) {
+            return;
+        }
+        try {
+            if (node.channels.reconcile(registry)) {
+                undeployed = true;
+            }
+            if (undeployed) {
+                warnAboutLeftMessages();
+                undeployed = false;
+            }
+        } catch (RuntimeException e) {
+            log.warn("Can't read the deployed channels; trying again in {}: {}", RETRY, DatabaseFailures.summary(e));
+            schedule(RETRY);
+        }
+    }
+
+    private void schedule(Duration delay) {
+        try {
+            var unused = node.scheduler.schedule(this::refresh, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            log.debug("The engine is closed", e);
+        }
+    }
+
+    private void warnAboutLeftMessages() {
+        node.inbox.groups().groups().stream()
+                .filter(group -> !node.channels.isDeployed(group.channel()))
+                .collect(Collectors.groupingBy(
+                        InboxGroups.Group::channel, Collectors.summingLong(InboxGroups.Group::messages)))
+                .forEach((channel, messages) -> log.warn(
+                        "Channel {} is not deployed any more, and nobody delivers its {} unfinished messages. Deploy it again,"
+                                + " or discard them, see docs/install-and-remove.md",
+                        channel,
+                        messages));
+    }
+}

@@ -1,0 +1,185 @@
+package io.github.flowablepubsub.engine;
+
+import io.github.flowablepubsub.capacity.Concurrency;
+import io.github.flowablepubsub.capacity.NodeCapacity;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
+import io.github.flowablepubsub.delivery.DeliveryContext;
+import io.github.flowablepubsub.delivery.DeliveryReporter;
+import io.github.flowablepubsub.delivery.DirectDelivery;
+import io.github.flowablepubsub.delivery.Rekeying;
+import io.github.flowablepubsub.delivery.RunningDeliveries;
+import io.github.flowablepubsub.events.EventPublisher;
+import io.github.flowablepubsub.events.FlowablePubSubEvent;
+import io.github.flowablepubsub.events.InboxListener;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.instances.EngineInstanceQueries;
+import io.github.flowablepubsub.instances.InstanceMonitor;
+import io.github.flowablepubsub.operations.DeadLetterJobs;
+import io.github.flowablepubsub.operations.MessageEditor;
+import io.github.flowablepubsub.operations.MessageRepair;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.TableState;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.PausedChannels;
+import io.github.flowablepubsub.subscriber.ConsumerManager;
+import io.github.flowablepubsub.subscriber.ConsumerPauses;
+import io.github.flowablepubsub.subscriber.IntakeContext;
+import io.github.flowablepubsub.subscriber.PullContext;
+import io.github.flowablepubsub.support.Threads;
+import io.github.flowablepubsub.wakeup.DoubleSubscriptions;
+import io.github.flowablepubsub.wakeup.WakeUps;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import javax.sql.DataSource;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+
+/** Builds the parts of one node, each after those that it needs. It starts nothing. */
+final class Components {
+
+    /** More than there are tasks that query the database: while it hangs, the others must still report that. */
+    private static final int SCHEDULER_THREADS = 10;
+
+    final PubSubSettings settings;
+    final ChannelRegistry channels;
+    final ScheduledExecutorService scheduler;
+    final EventPublisher events;
+
+    final DeadLetterJobs jobs;
+    final InboxTransactions transactions;
+    final MessageStore store;
+    final PausedChannels paused;
+
+    final EventDefinitions definitions;
+    final MessageReader reader;
+
+    final NodeCapacity capacity;
+    final DeliveryContext delivery;
+    final Relay relay;
+    final WakeUps wakeUps;
+
+    final SubscriberFactory subscribers;
+    final ConsumerPauses consumerPauses;
+    final ConsumerManager consumers;
+
+    final PubSubInboxService inbox;
+    final InstanceMonitor monitor;
+    final TableState table;
+
+    Components(
+            PubSubSettings settings,
+            ChannelRegistry channels,
+            ProcessEngineConfigurationImpl engine,
+            EventRegistryEngineConfiguration registry,
+            Connections connections) {
+        this.settings = settings;
+        this.channels = channels;
+        scheduler = Executors.newScheduledThreadPool(SCHEDULER_THREADS, Threads.named("pubsub-scheduler"));
+        events = new EventPublisher(listeners(settings, engine), settings.measures);
+
+        // Storing
+        jobs = new DeadLetterJobs(
+                engine, channels, settings.showPayload, settings.consoleUrl, this::offerRepaired, events::publish);
+        transactions = new InboxTransactions(engine.getCommandExecutor(), engine.getDataSource(), jobs::follow);
+        store = new MessageStore(transactions, channels::predecessors, settings.storeHooks, publishTolerance(settings));
+        paused = new PausedChannels(transactions);
+
+        // Reading
+        definitions = new EventDefinitions(registry);
+        reader = new MessageReader(definitions, connections.beans());
+
+        // Delivering
+        capacity = new NodeCapacity(concurrency(settings, engine.getDataSource()), messageMemory(settings), channels);
+        delivery = new DeliveryContext(
+                transactions,
+                channels,
+                new Correlator(engine, registry, reader, definitions, settings.tracing),
+                new CompositeFailureClassifier(settings.failureClassifier),
+                new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout),
+                new DeliveryReporter(events));
+        relay = new Relay(delivery, capacity, new Rekeying(reader, store), settings.sweepInterval, paused::contains);
+        wakeUps = new WakeUps(transactions, relay::offer, new DoubleSubscriptions(transactions, channels, events));
+
+        // Receiving
+        subscribers = new SubscriberFactory(settings.stopTimeout);
+        consumerPauses = new ConsumerPauses(channels, store, paused);
+        consumers = new ConsumerManager(
+                new IntakeContext(
+                        channels,
+                        reader,
+                        store,
+                        capacity,
+                        consumerPauses,
+                        events,
+                        scheduler,
+                        settings.databasePatience),
+                new PullContext(
+                        connections, subscribers, settings.stopTimeout, settings.maxSilence, settings.relayThreads),
+                relay::offer,
+                settings.relayEnabled ? new DirectDelivery(delivery, store, capacity) : null);
+        channels.addListener(consumers);
+
+        // Operating
+        inbox = new PubSubInboxService(
+                transactions,
+                channels,
+                new MessageRepair(
+                        transactions,
+                        channels,
+                        delivery.correlator(),
+                        events,
+                        delivery.failures(),
+                        relay::offerRepaired),
+                new MessageEditor(channels, reader, delivery.correlator(), store),
+                paused,
+                new EngineInstanceQueries(transactions, channels));
+        monitor = new InstanceMonitor(transactions, channels, events);
+        table = new TableState(transactions, inbox::inboundChannels, TableState.PERIOD, scheduler);
+    }
+
+    /** Dead-letter jobs are built before the relay, whose transactions need them. */
+    private void offerRepaired(Lane lane) {
+        relay.offerRepaired(lane);
+    }
+
+    /** The engine's own event listeners are notified first. */
+    private static List<InboxListener> listeners(PubSubSettings settings, ProcessEngineConfigurationImpl engine) {
+        List<InboxListener> listeners = new ArrayList<>();
+        listeners.add(event ->
+                engine.getEventDispatcher().dispatchEvent(new FlowablePubSubEvent(event), engine.getEngineCfgKey()));
+        listeners.addAll(settings.listeners);
+        return listeners;
+    }
+
+    private static Duration publishTolerance(PubSubSettings settings) {
+        return settings.connection.emulatorHost() == null
+                ? MessageStore.PUBLISH_RETRY_TOLERANCE
+                : MessageStore.EMULATOR_TOLERANCE;
+    }
+
+    private static long messageMemory(PubSubSettings settings) {
+        return settings.maxMessageMemory > 0
+                ? settings.maxMessageMemory
+                : Runtime.getRuntime().maxMemory() / 8;
+    }
+
+    private static Concurrency concurrency(PubSubSettings settings, DataSource pool) {
+        if (!settings.relayEnabled) {
+            return Concurrency.NONE;
+        }
+        return settings.elasticRelay
+                ? Concurrency.elastic(settings.relayThreads, pool)
+                : Concurrency.fixed(settings.relayThreads, pool);
+    }
+}

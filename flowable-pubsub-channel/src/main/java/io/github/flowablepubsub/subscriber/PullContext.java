@@ -1,0 +1,21 @@
+package io.github.flowablepubsub.subscriber;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.connection.SubscriberFactory;
+import java.time.Duration;
+
+/**
+ * How the consumers of a node pull from Pub/Sub.
+ *
+ * @param stopTimeout how long a stop waits for the intake, and then for the client library
+ * @param maxSilence the time after which a stream without messages is replaced; zero for never
+ * @param deliveryThreads threads for each stream with {@code policy.ack: afterCorrelation}
+ */
+@Internal
+public record PullContext(
+        Connections connections,
+        SubscriberFactory subscribers,
+        Duration stopTimeout,
+        Duration maxSilence,
+        int deliveryThreads) {}
