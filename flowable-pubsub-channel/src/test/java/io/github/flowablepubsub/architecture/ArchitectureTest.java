@@ -23,44 +23,104 @@ class ArchitectureTest {
 
     private static final String EDGES =
             """
+            capacity -> channel
+            capacity -> inbox
+            capacity -> store
             channel -> inbox
             channel -> reading
+            channel -> store
+            channel -> support
             connection -> channel
+            connection -> support
             correlation -> channel
             correlation -> events
             correlation -> inbox
+            correlation -> pipeline
+            correlation -> store
+            correlation -> support
+            delivery -> capacity
             delivery -> channel
             delivery -> correlation
             delivery -> events
             delivery -> inbox
+            delivery -> pipeline
+            delivery -> store
+            delivery -> support
+            engine -> capacity
             engine -> channel
             engine -> connection
             engine -> correlation
             engine -> delivery
             engine -> events
             engine -> inbox
+            engine -> instances
             engine -> mirror
             engine -> operations
+            engine -> pipeline
             engine -> publisher
             engine -> relay
+            engine -> retention
+            engine -> store
             engine -> subscriber
+            engine -> support
+            engine -> wakeup
             events -> inbox
+            events -> support
+            inbox -> support
+            instances -> channel
+            instances -> events
+            instances -> inbox
+            instances -> operations
+            instances -> store
+            instances -> support
             operations -> channel
             operations -> correlation
             operations -> delivery
             operations -> events
             operations -> inbox
+            operations -> pipeline
             operations -> relay
+            operations -> store
+            operations -> support
+            pipeline -> channel
+            pipeline -> inbox
+            pipeline -> reading
+            pipeline -> store
+            pipeline -> support
             publisher -> channel
             publisher -> connection
             publisher -> events
+            publisher -> pipeline
+            publisher -> support
+            relay -> capacity
+            relay -> channel
             relay -> delivery
             relay -> inbox
+            relay -> store
+            relay -> support
+            relay -> wakeup
+            retention -> channel
+            retention -> inbox
+            retention -> store
+            retention -> support
+            store -> inbox
+            store -> support
+            subscriber -> capacity
             subscriber -> channel
             subscriber -> connection
             subscriber -> delivery
             subscriber -> events
             subscriber -> inbox
+            subscriber -> pipeline
+            subscriber -> store
+            subscriber -> support
+            wakeup -> channel
+            wakeup -> correlation
+            wakeup -> delivery
+            wakeup -> events
+            wakeup -> inbox
+            wakeup -> store
+            wakeup -> support
             """;
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
