@@ -25,6 +25,7 @@ final class DeliverThenAck extends MessageIntake {
     @Override
     void resume(Runnable restartSubscriber) {}
 
+    @Override
     void add(Received received) {
         try {
             if (!received.followsNacked()) {
