@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many messages a node delivers at once. Each delivery holds a connection of the application's pool.
+ * The limits on how many messages a node delivers at once. Each delivery holds a connection of the application's pool.
  *
- * @param minWorkers relay threads that are always there; 0 on a node that does not relay
- * @param maxWorkers relay threads while process steps block
- * @param connections for all deliveries together, those with {@code policy.ack: afterCorrelation} included
+ * @param minWorkers the number of relay threads that always run; 0 on a node that does not relay
+ * @param maxWorkers the maximum number of relay threads, reached while process steps block
+ * @param connections the connection limit for all deliveries, including those with {@code policy.ack: afterCorrelation}
  */
 @Internal
 public record Concurrency(int minWorkers, int maxWorkers, int connections) {
@@ -20,10 +20,16 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
     private static final Logger log = LoggerFactory.getLogger(Concurrency.class);
     private static final int MOST_WORKERS = 256;
 
-    /** The default of HikariCP, and of Flowable's own pool. */
+    /**
+     * The pool size that is assumed if the real one cannot be read. It is the default of HikariCP and of Flowable's own
+     * pool.
+     */
     private static final int ASSUMED_POOL = 10;
 
-    /** So many threads, unless they would leave the application less than a fifth of its pool. */
+    /**
+     * Returns limits with a fixed number of workers, capped so that the application keeps a fifth of the connection
+     * pool.
+     */
     public static Concurrency fixed(int threads, DataSource source) {
         OptionalInt pool = PoolSize.of(source);
         int connections = connections(pool);
@@ -40,7 +46,7 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
         return new Concurrency(workers, workers, connections);
     }
 
-    /** From so many threads up to two thirds of the pool. */
+    /** Returns limits under which the workers grow from the given number up to two thirds of the connection pool. */
     public static Concurrency elastic(int threads, DataSource source) {
         OptionalInt pool = PoolSize.of(source);
         int most = (int) Math.max(1, Math.min(MOST_WORKERS, 2L * pool.orElse(ASSUMED_POOL) / 3));

@@ -18,11 +18,11 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Bounds the bytes of message bodies that one stage of a node works on at once. Parsers and JDBC drivers copy a body several times, so a
- * few large ones can fill a heap. Thread safe.
+ * Bounds the bytes of message bodies that one stage of a node, storing or delivering, holds at once. Parsers and JDBC
+ * drivers copy a body several times, so a few large ones can fill a heap. Thread safe.
  *
- * <p>Half of the limit is divided among the channels, so that one that hangs cannot stop the others. The other half is common, and is
- * granted to the channels in turn. A body that is larger than the common half gets it alone.
+ * <p>Half of the limit is divided among the channels, so that a channel that hangs cannot stop the others. The other
+ * half is common, and is granted to the channels round-robin. A body that is larger than the common half gets it alone.
  */
 @Internal
 public final class MessageMemory {
@@ -33,13 +33,21 @@ public final class MessageMemory {
     private final long half;
     private final IntSupplier channels;
 
-    /** The first channel has the next turn at the common half. */
+    /**
+     * The waiting requests by channel. The first channel in this map has the next turn at the common half of the
+     * memory.
+     */
     private final Map<ChannelId, Deque<Reservation>> waiting = new LinkedHashMap<>();
 
     private final Map<ChannelId, Long> usedOfShare = new HashMap<>();
     private long usedOfCommon;
 
-    /** Takes the limit in bytes, and the current number of channels that share it. */
+    /**
+     * Creates a memory budget.
+     *
+     * @param limit the budget in bytes
+     * @param channels supplies the current number of channels that share the budget
+     */
     public MessageMemory(long limit, IntSupplier channels) {
         this.half = Math.max(1, limit / 2);
         this.channels = channels;
@@ -53,7 +61,7 @@ public final class MessageMemory {
         CLOSED
     }
 
-    /** A request for memory. Closing it releases the memory, or gives up its turn. */
+    /** A request for memory. Closing it releases the memory, or withdraws the request if it still waits. */
     public final class Reservation implements AutoCloseable {
         private final ChannelId channel;
         private final long bytes;
@@ -87,7 +95,7 @@ public final class MessageMemory {
     /**
      * Requests memory without blocking.
      *
-     * @param onGrant runs when a request that had to wait is granted, on the thread that made room
+     * @param onGrant runs when a request that had to wait is granted, on the thread that freed the memory
      */
     public Reservation request(ChannelId channel, long bytes, Runnable onGrant) {
         Reservation reservation = new Reservation(channel, bytes, onGrant);
@@ -99,7 +107,7 @@ public final class MessageMemory {
         return reservation;
     }
 
-    /** Waits for its turn, and does the work. */
+    /** Blocks uninterruptibly until the memory is granted, runs the work, and releases the memory. */
     public <T> T withRoomFor(ChannelId channel, long bytes, Supplier<T> work) {
         CountDownLatch granted = new CountDownLatch(1);
         try (Reservation reservation = request(channel, bytes, granted::countDown)) {
@@ -134,7 +142,7 @@ public final class MessageMemory {
         return grant();
     }
 
-    /** Grants what fits now. The caller runs the callbacks, outside the lock. */
+    /** Grants the waiting requests that fit now, and returns them. The caller runs their callbacks outside the lock. */
     private List<Reservation> grant() {
         List<Reservation> granted = new ArrayList<>();
         grantFromShares(granted);
@@ -158,7 +166,10 @@ public final class MessageMemory {
         });
     }
 
-    /** No request passes the one whose turn it is, or a flow of smaller bodies would starve a large one. */
+    /**
+     * Grants requests from the common half, round-robin by channel. No request overtakes the one whose turn it is, or a
+     * stream of smaller bodies would starve a large one.
+     */
     private void grantFromCommon(List<Reservation> granted) {
         while (!waiting.isEmpty()) {
             Deque<Reservation> requests = waiting.values().iterator().next();

@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares a node's workers, connections and memory among its channels, in both ack modes. Each channel is guaranteed a share. The rest is
- * granted in turn, and a release wakes whoever is next. Thread safe.
+ * Shares a node's workers, connections and memory among its channels, in both ack modes. Each channel is guaranteed a
+ * share. The rest is granted fairly, and a release wakes the next waiting request. Thread safe.
  */
 @Internal
 public final class NodeCapacity {
@@ -24,14 +24,14 @@ public final class NodeCapacity {
     private final MessageMemory storing;
     private final MessageMemory delivering;
 
-    /** A channel for each connection that one of its deliveries holds. */
+    /** The number of connections that each channel's deliveries hold. */
     private final Multiset<ChannelId> connections = HashMultiset.create();
 
     private final List<Request> waiting = new ArrayList<>();
 
     /**
-     * Divides the message memory: half for outstanding messages, and a quarter each for storing and delivering. Those two are apart, so
-     * that a slow process step never keeps messages from being stored.
+     * Divides the message memory: half for outstanding messages, and a quarter each for storing and delivering. The two
+     * quarters are separate, so that a slow process step never keeps messages from being stored.
      */
     public NodeCapacity(Concurrency concurrency, long messageMemory, ChannelRegistry channels) {
         this.concurrency = concurrency;
@@ -61,7 +61,9 @@ public final class NodeCapacity {
         return outstandingBytes;
     }
 
-    /** Returns how many bytes Pub/Sub may have outstanding on each subscription, which is an equal part of the node's. */
+    /**
+     * Returns how many bytes Pub/Sub may have outstanding on each subscription, which is an equal part of the node's.
+     */
     public long outstandingBytesPerSubscription() {
         int subscriptions = channels.all().stream()
                 .mapToInt(channel -> channel.subscriptions().size())
@@ -69,14 +71,14 @@ public final class NodeCapacity {
         return outstandingBytes / Math.max(1, subscriptions);
     }
 
-    /** Returns whether a channel may have one more relay worker, given the channels of the busy ones. */
+    /** Returns whether a channel may have one more relay worker, given the number of busy workers of each channel. */
     public boolean admitsWorker(ChannelId channel, Multiset<ChannelId> busy) {
         return admits(channel, busy, concurrency.maxWorkers());
     }
 
     /**
-     * The one rule for workers and connections. A channel stays within its own cap. Beyond its first, it leaves one for each channel that
-     * has none, up to half of the limit.
+     * Returns whether a channel may take one more worker or connection. It gets its first if any is free. For more, it
+     * must stay within its own cap and leave one for each channel that has none, up to half of the limit.
      */
     private boolean admits(ChannelId channel, Multiset<ChannelId> busy, int limit) {
         int free = limit - busy.size();
@@ -111,7 +113,7 @@ public final class NodeCapacity {
         grantConnections();
     }
 
-    /** Counts those of these threads that wait for a connection. */
+    /** Counts how many of the given threads wait for a connection. */
     public synchronized int waitingForConnection(Set<Thread> threads) {
         return (int) waiting.stream()
                 .filter(request -> threads.contains(request.thread()))

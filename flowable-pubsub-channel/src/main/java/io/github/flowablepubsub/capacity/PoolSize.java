@@ -6,9 +6,11 @@ import java.util.OptionalInt;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the maximum size of a connection pool. JDBC has no method for it, and no pool is a dependency of the plugin. */
+/**
+ * Finds the maximum size of a connection pool. JDBC has no method for it, and no pool is a dependency of the plugin.
+ */
 final class PoolSize {
-    /** Of HikariCP, MyBatis, DBCP 2, Tomcat, and c3p0 or UCP. */
+    /** The names of the pool size getters of HikariCP, MyBatis, DBCP 2, Tomcat, and c3p0 or UCP. */
     private static final List<String> GETTERS = List.of(
             "getMaximumPoolSize", "getPoolMaximumActiveConnections", "getMaxTotal", "getMaxActive", "getMaxPoolSize");
 
@@ -24,7 +26,7 @@ final class PoolSize {
                     return OptionalInt.of(size);
                 }
             }
-            pool = call(pool, "getTargetDataSource"); // Spring's proxies
+            pool = call(pool, "getTargetDataSource"); // unwraps Spring's data source proxies
         }
         return OptionalInt.empty();
     }

@@ -12,9 +12,12 @@ import io.grpc.ClientInterceptors;
 import java.util.List;
 import java.util.Objects;
 
-/** One gRPC connection for several subscribers. It closes when the last one has ended. Thread safe. */
+/** One gRPC connection that several subscribers share. It closes when the last of them has terminated. Thread safe. */
 final class SharedTransport {
-    /** Well below the 100 concurrent calls that HTTP/2 servers usually allow: acks need the rest. */
+    /**
+     * The maximum number of streams per connection. It is well below the 100 concurrent calls that HTTP/2 servers
+     * usually allow, because acks need the rest.
+     */
     private static final int MAX_STREAMS = 25;
 
     private final ClientContext context;
@@ -38,7 +41,7 @@ final class SharedTransport {
         return true;
     }
 
-    /** Takes no more subscribers. */
+    /** Stops assigning new subscribers to this connection. Existing ones keep it. */
     synchronized void retire() {
         retired = true;
     }
@@ -51,7 +54,9 @@ final class SharedTransport {
         }
     }
 
-    /** Returns one subscriber's view of the connection. Shutting it down releases the stream that was reserved for it. */
+    /**
+     * Returns one subscriber's view of the connection. Shutting it down releases the stream that was reserved for it.
+     */
     TransportLease lease(List<ClientInterceptor> interceptors) {
         var transport = (GrpcTransportChannel) Objects.requireNonNull(context.getTransportChannel());
         return new TransportLease(ClientInterceptors.intercept(transport.getChannel(), interceptors), this::release);

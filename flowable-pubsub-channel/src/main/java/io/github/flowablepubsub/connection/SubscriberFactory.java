@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriberFactory {
     private final ScheduledExecutorService background = executor("pubsub-client-%d", 4);
 
-    /** One thread, which preserves the order of each stream. */
+    /** Runs the receivers that never block. It has one thread, which preserves the message order of each stream. */
     private final ScheduledExecutorService callbacks = executor("pubsub-receive", 1);
 
     private final Map<PubSubConnection, AtomicReference<@Nullable SharedTransport>> newest = new ConcurrentHashMap<>();
@@ -40,18 +40,20 @@ public final class SubscriberFactory {
     }
 
     /**
-     * A subscriber that is not started yet.
+     * A subscriber that is not started yet, with controls for its connection.
      *
-     * @param retireConnection call when its connection is dead: later subscribers get a new one
-     * @param refuseStreams call to keep it from opening further streams, while it still extends and acks its messages
+     * @param retireConnection makes later subscribers use a new connection; run it when this one is dead
+     * @param refuseStreams keeps the subscriber from opening further streams, while acks and lease extensions still
+     *     pass
      */
     public record Built(Subscriber subscriber, Runnable retireConnection, Runnable refuseStreams) {}
 
     /**
-     * What all streams of one subscription are built with.
+     * The settings that all streams of one subscription share.
      *
      * @param flowControl the client library's limits for each stream
-     * @param ownThreads threads that call the receivers; 0 for receivers that never block, and can use the node's shared thread
+     * @param ownThreads the number of threads that call the receivers; 0 for receivers that never block, which use the
+     *     node's shared thread
      */
     public record Source(
             PubSubConnection connection,
@@ -62,8 +64,8 @@ public final class SubscriberFactory {
             int ownThreads) {}
 
     /**
-     * Builds one subscriber with a single stream for each receiver. The client library queues an ordering key for each stream on its own,
-     * and would not tell a receiver of several streams which one a message came from.
+     * Builds one single-stream subscriber for each receiver. The client library orders a key's messages per stream, and
+     * a receiver that is shared by several streams could not tell which one a message came from.
      */
     public List<Built> build(Source source, List<MessageReceiver> receivers) throws IOException {
         ScheduledExecutorService threads =
@@ -90,7 +92,9 @@ public final class SubscriberFactory {
                 .setExecutorProvider(FixedExecutorProvider.create(threads));
         List<ClientInterceptor> all = new ArrayList<>(source.interceptors());
         if (connection.emulatorHost() != null) {
-            all.add(new EmulatorKeepAlive(background)); // next to the client: the others see real responses only
+            // Added last, so that it is closest to the client library and the other interceptors see only real
+            // responses.
+            all.add(new EmulatorKeepAlive(background));
         }
         SharedTransport transport = reserve(connection);
         TransportLease lease = transport.lease(all);
@@ -126,7 +130,7 @@ public final class SubscriberFactory {
 
     private SharedTransport reserve(PubSubConnection connection) throws IOException {
         var slot = newest.computeIfAbsent(connection, any -> new AtomicReference<>());
-        // A lock for each endpoint and identity: finding credentials may take long.
+        // Lock per endpoint and identity, not globally: finding credentials may take long.
         synchronized (slot) {
             SharedTransport transport = slot.get();
             while (transport == null || !transport.tryReserve()) {
@@ -137,7 +141,7 @@ public final class SubscriberFactory {
         }
     }
 
-    /** Its threads end when they are idle, so it needs no shutdown. */
+    /** Returns an executor whose threads end when they are idle, so that it needs no shutdown. */
     private static ScheduledExecutorService executor(String name, int threads) {
         var executor = new ScheduledThreadPoolExecutor(threads, Threads.numbered(name));
         executor.setKeepAliveTime(10, TimeUnit.SECONDS);
@@ -146,7 +150,7 @@ public final class SubscriberFactory {
         return executor;
     }
 
-    /** Ends the timers of subscribers that did not stop cleanly. */
+    /** Shuts down the shared threads, which also cancels the timers of subscribers that did not stop cleanly. */
     public void close() {
         background.shutdownNow();
         callbacks.shutdownNow();

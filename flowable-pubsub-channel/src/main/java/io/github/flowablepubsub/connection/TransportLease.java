@@ -16,12 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscriber's view of a shared gRPC connection. Shutting it down refuses new calls and cancels open ones, as closing a connection of
- * its own would. The client library relies on that: its reconnect timer opens a stream even after the subscriber has stopped. Thread safe.
+ * One subscriber's view of a shared gRPC connection. Shutting it down refuses new calls and cancels open ones, as
+ * closing a dedicated connection would. The client library relies on that, because its reconnect timer opens a stream
+ * even after the subscriber has stopped. Thread safe.
  */
 final class TransportLease extends ManagedChannel {
 
-    /** The client library retries this status quietly, until its subscriber has stopped. */
+    /** The status of refused calls. The client library retries it silently until its subscriber has stopped. */
     private static final Status REFUSED = Status.UNAVAILABLE.withDescription("the subscriber is stopping");
 
     private final Channel shared;
@@ -113,7 +114,8 @@ final class TransportLease extends ManagedChannel {
             };
         }
 
-        // A call is not thread safe, and throws if it is used after a cancellation that its owner does not know of yet.
+        // The following methods are guarded because a gRPC call is not thread safe, and throws if it is used after a
+        // cancellation that its owner has not seen yet.
 
         @Override
         public synchronized void cancel(@Nullable String message, @Nullable Throwable cause) {

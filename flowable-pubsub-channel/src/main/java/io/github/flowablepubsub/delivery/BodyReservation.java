@@ -5,10 +5,13 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
-/** The memory that one delivery holds for the largest body that it reads. It never blocks. Confined to one thread at a time. */
+/**
+ * The memory that one delivery reserves for the largest body that it reads. Never blocks. Confined to one thread at a
+ * time.
+ */
 final class BodyReservation implements AutoCloseable {
 
-    /** Rolls a delivery back because its memory is not granted yet. The reservation keeps its turn. */
+    /** Rolls a delivery back because its memory is not granted yet. The reservation keeps its place in the queue. */
     static final class NotGrantedException extends FlowableException {
         private static final long serialVersionUID = 1L;
 
@@ -30,8 +33,8 @@ final class BodyReservation implements AutoCloseable {
     }
 
     /**
-     * Makes sure that so many bytes are reserved. A smaller reservation is released first, so that deliveries never wait for each other
-     * while they hold memory.
+     * Ensures that at least this many bytes are reserved. A smaller reservation is released first, so that deliveries
+     * never wait for each other while they hold memory.
      *
      * @throws NotGrantedException if the request has to wait
      */

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says what kind a failure is: by the plugin's own signals first, then by the app's classifier, then by {@link DatabaseFailures}. Thread
- * safe.
+ * Classifies a failure: a {@link LostRaceException} is always a race, then the application's classifier decides, then
+ * {@link DatabaseFailures}. Thread safe.
  */
 @Internal
 public final class CompositeFailureClassifier {
@@ -30,7 +30,7 @@ public final class CompositeFailureClassifier {
         FailureKind kind = null;
         try {
             kind = classifier.classify(failure);
-        } catch (RuntimeException | Error e) { // must not stop the message
+        } catch (RuntimeException | Error e) { // a broken classifier must not block the message
             log.warn(
                     "The failure classifier {} failed with {}; the standard rules judge {}. Fix the classifier.",
                     classifier.getClass().getName(),
@@ -41,7 +41,10 @@ public final class CompositeFailureClassifier {
         return kind == null ? DatabaseFailures.kind(failure) : kind;
     }
 
-    /** Whether another look may find that the receiver has moved, or that it goes well: worth a try at once. */
+    /**
+     * Returns whether a failure is worth an immediate retry: the receiver has disappeared, a race was lost, or the
+     * connection broke.
+     */
     public boolean isWorthAnotherTry(Throwable failure) {
         return failure instanceof FlowableObjectNotFoundException
                 || kind(failure) == FailureKind.RACE

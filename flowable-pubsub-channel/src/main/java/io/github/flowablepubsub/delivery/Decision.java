@@ -19,23 +19,29 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The pure policy: outcome and facts in, change of the row out. */
+/**
+ * Maps the outcome of a delivery attempt to the change of its row, according to the channel's policy. Has no side
+ * effects.
+ */
 @Internal
 public final class Decision {
 
-    /** Messages for a suspended receiver, or for a unique instance that runs, are looked up again at least this often. */
+    /**
+     * The longest time between two delivery attempts of a message whose receiver is suspended or has not sent its
+     * request yet, or that waits for a unique instance to end.
+     */
     static final Duration LOOK_INTERVAL = Duration.ofHours(1);
 
-    /** Fits the column on every database. */
+    /** The maximum length of an error text, which fits the column on every database. */
     private static final int MAX_ERROR = 2000;
 
     private Decision() {}
 
     /**
-     * What the decision needs to know beside the outcome.
+     * The inputs of a decision apart from the outcome and the policy.
      *
-     * @param jitter 0 to 1, spreads retries
-     * @param diagnosis says why nobody took the message; asked only when its time to live is over
+     * @param jitter a random number from 0 to 1 that spreads retries
+     * @param diagnosis explains why the message has no receiver; called only when its time to live has ended
      */
     public record Facts(
             InboxRow row, OffsetDateTime expiresAt, TimeToLive timeToLive, double jitter, Supplier<String> diagnosis) {
@@ -45,7 +51,7 @@ public final class Decision {
         }
     }
 
-    /** Decides what becomes of a row. */
+    /** Returns the change that an outcome causes in the message's row. */
     public static RowChange decide(Outcome outcome, Facts facts, ChannelPolicy policy) {
         if (outcome instanceof Outcome.Delivered delivered) {
             return RowChange.delivered(delivered.receivers());
@@ -68,7 +74,7 @@ public final class Decision {
             case AMBIGUOUS, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
             case PROCESS_FAILED -> processFailed(facts, policy.retry(), outcome.detail());
             case IN_WORK ->
-                facts.row().failures() == 0 // not given up at once: its node may have died for another cause
+                facts.row().failures() == 0 // retry once: the crash may have another cause
                         ? retry(facts, policy.retry(), Reason.PROCESS_FAILED, facts.now(), outcome.detail())
                         : processFailed(facts, policy.retry(), outcome.detail());
             case INFRASTRUCTURE_FAILED ->
@@ -84,7 +90,7 @@ public final class Decision {
         if (awaited == null || !expires.isAfter(facts.now())) {
             return expired(outcome, reason, facts, policy);
         }
-        // The end of an instance may wake nobody, for example when its node stops at the same time.
+        // The wake-up at the end of an instance can be lost, for example if its node stops then, so also poll.
         boolean behindInstance = awaited.configurations().contains(MatchKeys.ANY_INSTANCE);
         OffsetDateTime look = behindInstance && nextLook(facts).isBefore(expires) ? nextLook(facts) : expires;
         String error = text(outcome.detail() + note(facts));
@@ -92,7 +98,10 @@ public final class Decision {
         return alarm(change, look, facts, policy).awaiting(awaited);
     }
 
-    /** Plans a look for the time of the alarm. The first look after that time that finds no receiver raises it. */
+    /**
+     * Raises the alert of a message that has waited for {@code alarmAfter}, once. Before that time, it schedules the
+     * next delivery attempt no later than the alert.
+     */
     private static RowChange alarm(RowChange change, OffsetDateTime next, Facts facts, ChannelPolicy policy) {
         WaitTimes running = facts.row().waiting();
         WaitTimes waiting = running == null ? new WaitTimes(facts.now(), null) : running;
@@ -107,8 +116,8 @@ public final class Decision {
     }
 
     /**
-     * Without a time to live: it has found its receiver, and that is suspended or has yet to send its request. The look
-     * about every hour is for changes that wake nobody.
+     * Buffers a message without a time to live, because its receiver exists but is suspended or has not sent its
+     * request yet. An attempt at least once an hour catches changes that cause no wake-up.
      */
     private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextLook(facts);
@@ -140,7 +149,10 @@ public final class Decision {
         return RowChange.open(reason, next, facts.expiresAt(), text(error)).failingSince(since);
     }
 
-    /** Exponential, capped, spread over the upper half so that rows that failed together do not come back together. */
+    /**
+     * Returns the capped exponential backoff. Jitter spreads it over its upper half, so that rows that failed together
+     * are not retried together.
+     */
     static Duration backOff(RetryPolicy retry, int failures, double jitter) {
         double grown = (double) retry.initialDelay().toMillis() * Math.pow(retry.multiplier(), Math.min(failures, 60));
         double capped = Math.min(grown, (double) retry.maxDelay().toMillis());
@@ -151,7 +163,7 @@ public final class Decision {
         return RowChange.parked(reason, text(error));
     }
 
-    /** Nobody took it within its time to live. */
+    /** Parks or discards a message that found no receiver within its time to live. */
     private static RowChange expired(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         String error = outcome.detail() + "; its time to live of "
                 + facts.timeToLive().duration() + " ended at " + facts.expiresAt() + note(facts)

@@ -31,12 +31,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try to deliver a message. Within a transaction, and under the lock of the message's lane, it triggers the receivers and writes what
- * becomes of the row. It remembers how far it came: when the transaction fails, that says what the failure means.
+ * One attempt to deliver a message. In one transaction, under the lock of the message's lane, it triggers the receivers
+ * and updates the row. It records how far it got, which determines how a failure of the transaction is classified.
  */
 final class DeliveryAttempt {
 
-    /** Tries without a pause, the first included, of a message that loses the race for its receiver. */
+    /** The maximum number of tries without backoff, the first included, for a message that loses a race. */
     static final int MAX_TRIES = 3;
 
     private final Correlator correlator;
@@ -52,10 +52,13 @@ final class DeliveryAttempt {
     private @Nullable Outcome outcome;
     private @Nullable RowChange change;
 
-    /** Receivers were found: a failure comes from them, not from the look-up. */
+    /**
+     * Whether receivers were found or the non-matching consumer was called. From then on, a failure is attributed to
+     * that code and not to the search for receivers.
+     */
     private boolean matched;
 
-    /** The activity where the process failed. */
+    /** The id of the activity at which the process failed; null if unknown. */
     private @Nullable String failedAt;
 
     DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory) {
@@ -66,16 +69,16 @@ final class DeliveryAttempt {
         this.channel = channel;
     }
 
-    /** The message that it has tried to deliver; null when it did not come to that. */
+    /** Returns the row that this attempt worked on, or null if it ended before it chose one. */
     @Nullable
     InboxRow row() {
         return row;
     }
 
     /**
-     * Reserves memory for a large body, with its inflated size too.
+     * Reserves memory for a large body, including its inflated size.
      *
-     * @throws BodyReservation.NotGrantedException if the node has none to spare now
+     * @throws BodyReservation.NotGrantedException if the memory is not available now
      */
     void reserveMemory(InboxSession session, InboxRow message) {
         memory.growTo(message.bodyBytes());
@@ -89,7 +92,7 @@ final class DeliveryAttempt {
         return body == null ? 0 : channel.inflatedSize(UnsafeByteOperations.unsafeWrap(body));
     }
 
-    /** Registers the delivery as running, before the application's code is called for it. */
+    /** Registers the delivery as running. Call it before any application code runs for the message. */
     RunningDeliveries.Running begin(InboxRow message) {
         row = message;
         if (running == null) {
@@ -98,7 +101,7 @@ final class DeliveryAttempt {
         return running;
     }
 
-    /** Ends the registration, and returns whether the row was marked as {@code IN_WORK} meanwhile. May be called again. */
+    /** Unregisters the delivery, and returns whether its row was marked {@code IN_WORK} meanwhile. Idempotent. */
     boolean end() {
         return running != null && running.end();
     }
@@ -112,14 +115,17 @@ final class DeliveryAttempt {
         return incoming;
     }
 
-    /** Triggers the receivers of a message, unless an older one goes first. */
+    /** Triggers the receivers of a message, unless it has expired or an older message of its lane must go first. */
     Outcome correlate(InboxSession session, InboxRow message, LaneOrder order) {
         row = message;
         outcome = correlateUnlessExpired(session, message, order);
         return outcome;
     }
 
-    /** If in doubt, yes: the older message then gets an attempt of its own, which also records why it cannot be read. */
+    /**
+     * Returns whether an older waiting message has a receiver now. Also returns true if the check fails: the older
+     * message then gets its own attempt, which records the error.
+     */
     private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
         memory.growTo(older.bodyBytes());
         InboxMessage message = session.operators().message(older.id());
@@ -162,14 +168,14 @@ final class DeliveryAttempt {
         }
     }
 
-    /** Decides what becomes of the row: {@code DONE} if every receiver was moved. */
+    /** Computes the row change for an outcome, from the message's time to live and the channel's policy. */
     RowChange decide(InboxSession session, InboxRow message, Outcome result) {
         Expiry expiry = new Expiry(session, message, channel);
         Decision.Facts facts = new Decision.Facts(
                 message,
                 result instanceof Outcome.Delivered
                         ? message.now()
-                        : expiry.end(), // a delivery needs no statements for it
+                        : expiry.end(), // saves the expiry queries for a delivered message
                 expiry.timeToLive(),
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.diagnose(session, channel, message));
@@ -177,9 +183,10 @@ final class DeliveryAttempt {
     }
 
     /**
-     * Writes what becomes of the row.
+     * Updates the row, and notifies Flowable's non-matching event consumer if the message is parked or discarded for
+     * lack of a receiver.
      *
-     * @throws LostRaceException when it is not as it was read
+     * @throws LostRaceException if the row has changed since it was read
      */
     void write(InboxSession session, InboxRow message, RowChange decided) {
         if (!session.change(message, decided)) {
@@ -211,7 +218,7 @@ final class DeliveryAttempt {
                 && !stored.seen().equals(row.seen());
     }
 
-    /** Reports what was written, after the commit. */
+    /** Reports the row change, if there was one. Call it after the commit. */
     void report(DeliveryReporter reporter) {
         if (row != null && change != null) {
             boolean job = channel.config().policy(row.eventKey()).parking().deadLetterJob();
@@ -219,7 +226,10 @@ final class DeliveryAttempt {
         }
     }
 
-    /** Whether a message that was written as waiting is to be looked at again: it can be delivered, or its receiver is suspended now. */
+    /**
+     * Returns whether a message that this attempt left waiting needs another attempt, because it now has a receiver or
+     * its receiver is now suspended.
+     */
     boolean canGoOn(InboxTransactions transactions) {
         if (row == null || change == null || change.state() != MessageState.WAITING) {
             return false;
@@ -232,7 +242,10 @@ final class DeliveryAttempt {
         return transactions.call(session -> correlator.reasonToWait(channel, load(session, message)));
     }
 
-    /** Whether another message, or the process itself, was faster: worth another try at once. */
+    /**
+     * Returns whether a failed attempt should be retried at once, as when another message or the process itself took
+     * the receiver first. Creates the lock row of a lane that the attempt found missing.
+     */
     boolean lostRace(InboxTransactions transactions, Throwable failure) {
         var missing = failure instanceof LostRaceException race ? race.lane : null;
         if (missing != null) {
@@ -245,10 +258,10 @@ final class DeliveryAttempt {
                         && reasonToWait(transactions, row) == Reason.NO_MATCH);
     }
 
-    /** Judges a failure whose transaction was rolled back. */
+    /** Maps the failure of a rolled-back attempt to the outcome that is recorded for the message. */
     Undelivered failure(Throwable failure) {
         if (outcome instanceof Undelivered unreadable && unreadable.reason() == Reason.UNREADABLE) {
-            return unreadable; // what made it unreadable also broke the transaction
+            return unreadable; // the read failure also broke the transaction
         }
         String error = describe(failure);
         if (classifier.kind(failure) != FailureKind.PROCESS
@@ -270,7 +283,10 @@ final class DeliveryAttempt {
                         Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
     }
 
-    /** First what everybody may read, then the exceptions' own messages; see {@link Reason#MESSAGES}. */
+    /**
+     * Builds the error text: first the exception names and the activity, which never quote the body, then
+     * {@link Reason#MESSAGES} and the exception messages, which may.
+     */
     private String describe(Throwable failure) {
         String messages = Causes.chain(failure).stream()
                 .limit(10)

@@ -5,7 +5,7 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.store.InboxTransactions;
 
-/** What every delivery of a node works with, in both ack modes. */
+/** The collaborators that all deliveries of a node share, in both ack modes. */
 @Internal
 public record DeliveryContext(
         InboxTransactions transactions,

@@ -18,13 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports what was committed, and what was nacked: to the log, to listeners and as metrics. Never the payload. Thread safe. */
+/**
+ * Reports committed row changes and nacked messages to the log, to listeners and as metrics. Never reports the payload.
+ * Thread safe.
+ */
 @Internal
 public final class DeliveryReporter {
 
     private static final Logger log = LoggerFactory.getLogger(DeliveryReporter.class);
 
-    /** Lines a minute for one kind of event: thousands of messages may wait or fail at once. */
+    /**
+     * The maximum log lines per minute for one kind of event, because thousands of messages may wait or fail at once.
+     */
     private static final int LINES = 20;
 
     private record Warning(ChannelId channel, String what, @Nullable Reason reason) {}
@@ -34,7 +39,7 @@ public final class DeliveryReporter {
 
     private final LogLimit<MessageState> beganToWait = LogLimit.perMinute(LINES);
 
-    /** Without a retry policy, nacked messages come back at once. */
+    /** Limits the warnings about nacks: without a retry policy, Pub/Sub redelivers a nacked message at once. */
     private final LogLimit<Warning> rejected = LogLimit.perMinute(1);
 
     private final LogLimit<ChannelId> firstDelivery = LogLimit.once();
@@ -44,17 +49,17 @@ public final class DeliveryReporter {
     }
 
     /**
-     * Reports a row that was changed.
+     * Reports a committed row change.
      *
-     * @param took from the beginning of the work on its lane to the commit
-     * @param job parked messages of its channel have a dead-letter job
+     * @param took the time from the start of the attempt to the commit
+     * @param job whether parked messages of the channel get a dead-letter job
      */
     void changed(InboxRow row, RowChange change, Duration took, boolean job) {
         log(row, change, job);
         publish(row, change, took);
     }
 
-    /** A message without a row was nacked. */
+    /** Reports that a message of an {@code afterCorrelation} channel is nacked and leaves no row. */
     void rejected(NewMessage message, Reason reason, @Nullable String error) {
         ChannelId channel = message.channel();
         events.measure(measures -> measures.rejected(channel, reason));
@@ -98,7 +103,7 @@ public final class DeliveryReporter {
         }
     }
 
-    /** Logs how many events had no line of their own; call it about once a minute. */
+    /** Logs how many log lines the rate limits have suppressed. Call it about once a minute. */
     public void summarize() {
         warnings.reset()
                 .forEach((warning, omitted) -> log.warn(
@@ -113,7 +118,10 @@ public final class DeliveryReporter {
                         "{} more messages began to wait; PubSubInboxService finds them by state {}", more, state));
     }
 
-    /** Counts a warning, and returns whether it is left to the next summary. */
+    /**
+     * Returns whether a row change is a warning that exceeds the rate limit, and so is only counted for the next
+     * summary.
+     */
     private boolean isSummarized(InboxRow row, RowChange change) {
         Reason reason = change.reason();
         String what;

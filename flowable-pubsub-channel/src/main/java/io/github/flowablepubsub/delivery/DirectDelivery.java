@@ -25,8 +25,9 @@ import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers a message that has no row yet ({@code policy.ack: afterCorrelation}): one transaction locks its lane, inserts the row,
- * triggers the receivers and marks the row {@code DONE}. Whatever else happens rolls all of it back. Thread safe.
+ * Delivers a message that has no row yet ({@code policy.ack: afterCorrelation}). One transaction locks its lane,
+ * inserts the row, triggers the receivers and marks the row {@code DONE}. If the message is neither delivered nor
+ * discarded, everything is rolled back. Thread safe.
  */
 @Internal
 public final class DirectDelivery {
@@ -42,19 +43,19 @@ public final class DirectDelivery {
     }
 
     public enum Result {
-        /** Committed with its row. */
+        /** The message was delivered or discarded, and its row is committed. */
         DELIVERED,
-        /** Its row was there already. */
+        /** The message already had a row, and was not delivered again. */
         DUPLICATE,
-        /** Rolled back, no row is left. */
+        /** The message was not delivered and leaves no row. The caller nacks it. */
         REJECTED,
-        /** Rolled back: the channel is paused. The message is not at fault, and must not be nacked. */
+        /** The delivery was rolled back because the channel is paused. The message must be held, not nacked. */
         PAUSED,
-        /** Rolled back: the database does not answer. */
+        /** The delivery was rolled back because the database is unavailable. */
         DATABASE_AWAY
     }
 
-    /** How long a message waits for others of its key, or for a lock, before it is rejected. */
+    /** How long a message that is held back or hits an infrastructure failure is retried before it is rejected. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -69,7 +70,7 @@ public final class DirectDelivery {
         }
     }
 
-    /** Rolls back what the transaction has written so far. */
+    /** Rolls back the transaction of a message that cannot be delivered now, and carries the reason. */
     private static final class RejectedException extends FlowableException {
         private static final long serialVersionUID = 1L;
         private final Reason reason;
@@ -82,9 +83,10 @@ public final class DirectDelivery {
     }
 
     /**
-     * Delivers a message on this thread, and hands over what was committed; never throws.
+     * Delivers a message on the calling thread. Failures are returned as a result, not thrown.
      *
-     * @param stopped asked after the wait for a connection, which may outlast the consumer
+     * @param stopped whether the consumer has stopped; checked after the wait for a connection, which may be long
+     * @param committed called after the commit, for a duplicate too
      */
     public Result deliver(NewMessage message, BooleanSupplier stopped, Consumer<MessageStore.Deduplicated> committed) {
         try {
@@ -93,7 +95,7 @@ public final class DirectDelivery {
             Thread.currentThread().interrupt();
             return Result.REJECTED;
         }
-        // The caller has reserved the message's own body. This is for older rows of its key.
+        // The caller has reserved memory for the message's own body. This reservation is for older rows of its key.
         try (BodyReservation memory = new BodyReservation(capacity.delivering(), message.channel(), () -> {})) {
             return stopped.getAsBoolean() ? Result.REJECTED : tryForAWhile(message, memory, committed);
         } catch (PausedException e) {
@@ -111,13 +113,13 @@ public final class DirectDelivery {
             RegisteredChannel channel =
                     context.channels().find(message.channel()).orElse(null);
             if (channel == null) {
-                return Result.REJECTED; // undeployed meanwhile
+                return Result.REJECTED; // the channel was undeployed meanwhile
             }
             DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
             RejectedException rejected;
             var missing = lane;
             try {
-                // Makes the lane if it is missing: others would wait for one that is not committed.
+                // Create a missing lock row in its own transaction: an uncommitted one would block other deliveries.
                 context.transactions().call(session -> session.lock(missing));
                 MessageStore.Deduplicated found = attempt.inTransaction(
                         context.transactions(), session -> deliver(session, message, channel, attempt));
@@ -132,7 +134,7 @@ public final class DirectDelivery {
                 rejected = e;
             } catch (RuntimeException | Error failure) {
                 lane = failure instanceof LostRaceException race && race.lane != null ? race.lane : missing;
-                // Another node made the lane's lock row, or stored the same message, at the same moment.
+                // Another node created the lane's lock row, or stored the same message, at the same moment.
                 boolean collision = attempt.row() == null && DatabaseFailures.isDuplicateKey(failure);
                 if (tries < DeliveryAttempt.MAX_TRIES
                         && (collision || context.failures().isWorthAnotherTry(failure))) {
@@ -148,7 +150,7 @@ public final class DirectDelivery {
             } finally {
                 attempt.end();
             }
-            // Others of its key, or a lock, may be out of the way in a moment.
+            // Another delivery of the key, or a database lock, is often gone within moments, so retry briefly.
             boolean soonOver = rejected.reason == Reason.HELD_BACK || rejected.reason == Reason.INFRASTRUCTURE_FAILED;
             if (!soonOver || System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
                 context.reporter().rejected(message, rejected.reason, rejected.getMessage());
@@ -160,8 +162,8 @@ public final class DirectDelivery {
 
     private MessageStore.Deduplicated deliver(
             InboxSession session, NewMessage received, RegisteredChannel channel, DeliveryAttempt attempt) {
-        // First of all: storing it could wait for a delivery that goes on, of this message or another one with its
-        // deduplication key.
+        // Lock the lane first. Otherwise the insert could block on a running delivery of this message, or of another
+        // one with the same deduplication key.
         if (!session.lock(received.lane())) {
             throw new RejectedException(Reason.HELD_BACK, "another message of its key is being delivered");
         }

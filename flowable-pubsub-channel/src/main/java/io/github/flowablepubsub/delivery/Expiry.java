@@ -17,12 +17,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a message's time to live ends. It counts from the receipt or the last repair, and starts again whenever something other
- * than a missing receiver has kept the message: a pause, a parked message, or the deliveries before it. For one transaction.
+ * Computes when a message's time to live ends. It counts from the receipt or the last repair, and restarts whenever
+ * something other than a missing receiver has delayed the message: a pause, a parked message, or earlier deliveries of
+ * its key. Valid for one transaction.
  */
 final class Expiry {
 
-    /** The message that expires opens its successor in the same transaction, so their times differ by less than this. */
+    /**
+     * The tolerance within which two timestamps count as written by one transaction, as when an expiring message opens
+     * its successor.
+     */
     private static final Duration SAME_TRANSACTION = Duration.ofSeconds(1);
 
     private final InboxSession session;
@@ -44,7 +48,7 @@ final class Expiry {
         }
         try {
             return buffer.of(row.content().attributeMap());
-        } catch (RuntimeException e) { // the column was changed by SQL
+        } catch (RuntimeException e) { // the attributes column was corrupted by manual SQL
             return new TimeToLive(buffer.timeToLive(), "its attributes can't be read");
         }
     }
@@ -54,8 +58,8 @@ final class Expiry {
     }
 
     /**
-     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was opened in time gets
-     * its attempt, however long the relay takes to reach it.
+     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was
+     * opened in time gets its attempt, however long the relay takes to reach it.
      */
     boolean hasExpiredWaiting() {
         return row.expired() && !end().isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
@@ -75,7 +79,7 @@ final class Expiry {
             restarts.add(releaseFromParked());
             restarts.add(lastRepair());
         }
-        // These can be read at any later time, so they cost a statement only when the message would otherwise expire.
+        // These restarts stay readable later, so query them only when the message would otherwise expire.
         if (!end.isAfter(row.now())) {
             restarts.add(session.inbox().lastDelivery(row));
             restarts.add(session.actions().pauseChangedAt(row.lane().channel()));
@@ -89,8 +93,9 @@ final class Expiry {
     }
 
     /**
-     * Returns when a held-back message was released, if a parked message may have held it. A parked row may be deleted by SQL without a
-     * trace, so only one release is ruled out: by the expiry of a message that waited for the same receiver.
+     * Returns when a held-back message was released, if a parked message may have held it back; otherwise null. A
+     * parked row can be deleted by SQL without a trace, so every release counts, except one by the expiry of a message
+     * that waited for the same receiver.
      */
     private @Nullable OffsetDateTime releaseFromParked() {
         OffsetDateTime released = row.nextAttempt();
@@ -101,7 +106,10 @@ final class Expiry {
         return expiry != null && expiry.isAfter(released.minus(SAME_TRANSACTION)) ? null : released;
     }
 
-    /** Holding a row back clears its {@code NEXT_ATTEMPT_}, which had the time of the repair. */
+    /**
+     * Returns the time of the last operator action on the row, or null. It is read from the audit table, because
+     * holding a row back clears {@code NEXT_ATTEMPT_}, which had that time.
+     */
     private @Nullable OffsetDateTime lastRepair() {
         List<AuditEntry> actions = session.actions().auditBy(ActionMapper.AuditColumn.INBOX_ID_, List.of(row.id()), 1);
         return actions.isEmpty() ? null : actions.get(0).at();

@@ -8,29 +8,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code IN_WORK} mark that this node has put on a row during one visit to a lane. A mark that outlives the visit is taken for the
- * death of the node, so every other end removes it. Confined to the delivering thread.
+ * Tracks the {@code IN_WORK} mark that this node has put on a row during one visit to a lane. A leftover mark is
+ * interpreted as a crash of the node, so the visit must remove it. Confined to the delivering thread.
  */
 final class InWorkMark {
 
     /** The row as it was before it was marked; null while there is no mark. */
     private @Nullable InboxRow unmarked;
 
-    /** Ends an attempt's registration, and remembers whether its row was marked. */
+    /** Unregisters a delivery attempt, and remembers its row if that was marked. */
     void endOf(DeliveryAttempt attempt) {
         if (attempt.end()) {
             unmarked = attempt.row();
         }
     }
 
-    /** Restores the row's reason, by which its failures are counted. Call it under the lane's lock, before the row is read. */
+    /**
+     * Removes the mark by restoring the row's previous reason, on which its failure count depends. Call it under the
+     * lane's lock, before the row is read.
+     */
     void remove(InboxSession session) {
         if (unmarked != null) {
             session.inbox().unmark(unmarked.seen(), unmarked.reason());
         }
     }
 
-    /** Removes a mark that no change of the row has replaced. It never waits for another transaction. */
+    /** Removes the mark if no row change has overwritten it. Skips a row that another transaction has locked. */
     void removeLeftover(InboxTransactions transactions) {
         InboxRow row = unmarked;
         if (row != null) {

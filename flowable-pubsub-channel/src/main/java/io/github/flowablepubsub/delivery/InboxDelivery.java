@@ -18,21 +18,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the oldest open message of a lane. One transaction locks the lane, reads the message, triggers its receivers and
- * writes what becomes of the row. A failure rolls all of it back, and a second transaction records it. Thread safe.
+ * Delivers the oldest open message of a lane. One transaction locks the lane, reads the message, triggers its receivers
+ * and updates the row. A failure rolls all of it back, and a second transaction records the failure. Thread safe.
  */
 @Internal
 public final class InboxDelivery {
 
     private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(250);
 
-    /** So that any time that a person has written into a row can be waited for. */
+    /**
+     * Caps the delay until a lane's next visit, so that a far-future time written by manual SQL cannot overflow the
+     * timer.
+     */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
-    /** How long the node that has marked a row may take to record that its delivery failed. */
+    /**
+     * The grace period in which the node that marked a row {@code IN_WORK} can record its failure, before it is
+     * presumed to have crashed.
+     */
     private static final Duration UNTIL_RECORDED = Duration.ofSeconds(1);
 
-    /** Another node may hold the lane for a moment, only to see that the row is marked. */
+    /**
+     * How often to try locking the lane to record a failure. Another node may hold the lock briefly, only to find the
+     * row marked {@code IN_WORK}.
+     */
     private static final int RECORD_TRIES = 5;
 
     private static final Outcome NODE_DIED = Outcome.undelivered(
@@ -57,20 +66,22 @@ public final class InboxDelivery {
         this.relay = relay;
     }
 
-    /** What a visit to a lane came to. */
+    /** The result of one visit to a lane. */
     public enum Visit {
         /** The lane has no open message. */
         EMPTY,
-        /** Its message is locked, not due, or waits for memory. */
+        /**
+         * The lane made no progress, for example because it is locked, or its message is not due or waits for memory.
+         */
         UNCHANGED,
-        /** A row was changed. */
+        /** A row of the lane was changed. */
         PROGRESS
     }
 
     /**
-     * When a lane is to be visited again.
+     * The result of a visit to a lane, and when to visit it again.
      *
-     * @param after zero for at once, null for when it is offered again
+     * @param after the delay until the next visit; zero for at once, null for only when the lane is offered again
      */
     public record Next(@Nullable Duration after, Visit visit) {
 
@@ -92,16 +103,19 @@ public final class InboxDelivery {
         }
     }
 
-    /** What the transactions of one visit to a lane share. */
+    /** The state that the transactions of one visit to a lane share. */
     private static final class Progress {
         final BodyReservation memory;
         final InWorkMark mark = new InWorkMark();
         int tries = 1;
 
-        /** The row is marked as in work, but nobody holds its lane. Its node has died, or is about to record a failure. */
+        /**
+         * Whether the row was marked {@code IN_WORK} although the lane was not locked. The node that marked it has
+         * crashed, or is about to record a failure.
+         */
         boolean foundAbandoned;
 
-        /** The node that marked the row has had {@link #UNTIL_RECORDED}. */
+        /** Whether the grace period for the node that marked the row {@code IN_WORK} has passed. */
         boolean waitedForItsNode;
 
         boolean rekeying;
@@ -113,10 +127,10 @@ public final class InboxDelivery {
     }
 
     /**
-     * Delivers the oldest open message of this lane.
+     * Delivers the oldest open message of a lane.
      *
-     * @return when to visit this lane again
-     * @throws RuntimeException when the database failed; nothing is changed then
+     * @return when to visit the lane again
+     * @throws RuntimeException if the database fails, so that no outcome can be recorded or followed up
      */
     public Next deliver(Lane lane) {
         Progress progress = new Progress(memoryWaits.claim(lane));
@@ -146,7 +160,7 @@ public final class InboxDelivery {
     private Next tryUntilRecorded(Lane lane, Progress progress) {
         RegisteredChannel channel = context.channels().find(lane.channel()).orElse(null);
         if (channel == null) {
-            return Next.IDLE; // a node that knows the channel delivers it
+            return Next.IDLE; // left to a node that knows the channel
         }
         for (; ; progress.tries++) {
             DeliveryAttempt attempt = new DeliveryAttempt(context, channel, progress.memory);
@@ -159,11 +173,11 @@ public final class InboxDelivery {
                 InboxRow row = attempt.row();
                 boolean lastTry = progress.tries >= DeliveryAttempt.MAX_TRIES;
                 if (row == null && DatabaseFailures.isDuplicateKey(failure)) {
-                    return Next.AGAIN; // another node made the lane's lock row at the same moment
+                    return Next.AGAIN; // another node created the lane's lock row concurrently
                 } else if (row == null) {
                     throw failure;
                 }
-                // Another transaction may have taken the same new key, or the database cannot store it.
+                // Rekeying fails if another transaction has taken the same new key, or if the database cannot store it.
                 boolean refused = DatabaseFailures.refusesValue(failure);
                 if (!lastTry && progress.rekeying && (refused || DatabaseFailures.isDuplicateKey(failure))) {
                     progress.keysRefused = refused;
@@ -232,7 +246,10 @@ public final class InboxDelivery {
         return Next.againIf(row.more()).afterProgress();
     }
 
-    /** Removes a mark in the same transaction, before another node can take it for abandoned. */
+    /**
+     * Leaves a row open for another visit. Removes its {@code IN_WORK} mark in the same transaction, before another
+     * node can mistake the mark for a crash.
+     */
     private static Next leaveOpen(InboxSession session, InboxRow row) {
         session.inbox().unmark(row.seen(), row.reason());
         return Next.AGAIN;
@@ -252,7 +269,10 @@ public final class InboxDelivery {
         return Next.againIf(row.more() || mayHaveFreedOthers);
     }
 
-    /** Records a failure, even if the channel was paused meanwhile. Leaves the row to whoever has changed it or keeps its lane locked. */
+    /**
+     * Records a failed attempt on its row, even if the channel was paused meanwhile. Records nothing if the row has
+     * changed since, or if the lane stays locked.
+     */
     private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure, Progress progress) {
         for (int tries = 1; ; tries++) {
             DeliveryAttempt failed = new DeliveryAttempt(context, channel, progress.memory);
@@ -276,8 +296,8 @@ public final class InboxDelivery {
     }
 
     /**
-     * Reports what was written, and looks once more whether a message must wait. A receiver may have subscribed after our look-up
-     * and before our commit: it could not see the waiting row, and did not wake it.
+     * Reports the row change, and reopens a message that was left waiting if it has a receiver by now. A receiver that
+     * subscribed between the search and the commit could not see the waiting row, and did not wake it.
      */
     private Next reportAndLookAgain(DeliveryAttempt attempt, Next next) {
         attempt.report(context.reporter());

@@ -20,13 +20,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which message of a lane is next: of those that have a receiver now, the oldest. For one transaction, which holds the lane's lock.
+ * Decides which message of a lane is next: the oldest of those that have a receiver now. Valid for one transaction,
+ * which holds the lane's lock.
  *
- * <p>A message is held back behind an older one that waits for the same event; with {@code order: strict} behind any older one that
- * waits; with {@code laterMessages: wait} behind an older one that is parked.
+ * <p>A message is held back behind an older one that waits for the same event; with {@code order: strict} behind any
+ * older one that waits; with {@code laterMessages: wait} behind an older one that is parked.
  *
- * <p>Wake-ups and repairs open rows without the lock, but only its holder makes a row wait or parks it. So reading waiting and parked
- * rows before open ones misses none.
+ * <p>Wake-ups and repairs open rows without the lock, but only the lock's holder makes a row wait or parks it. Reading
+ * waiting and parked rows before open ones therefore misses no row.
  */
 @Internal
 public final class LaneOrder {
@@ -55,7 +56,10 @@ public final class LaneOrder {
         return channel.config().policy().parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
     }
 
-    /** The oldest open row, after opening those that nothing holds back any more. */
+    /**
+     * Opens the rows that are no longer held back, and returns the lane's oldest open row. Returns null if there is
+     * none, or if the channel is paused.
+     */
     @Nullable
     InboxRow candidate() {
         if (holdsBackAcrossEvents(channel)) {
@@ -70,7 +74,10 @@ public final class LaneOrder {
         return inbox.oldestOpen(lane);
     }
 
-    /** The older message that holds this one back by strict ordering or {@code laterMessages: wait}; null if there is none. */
+    /**
+     * Returns the id of the oldest message that holds this one back by strict ordering or {@code laterMessages: wait},
+     * or null if there is none.
+     */
     public static @Nullable Long barrierOf(InboxSession session, InboxMessage message, RegisteredChannel channel) {
         LaneOrder order = new LaneOrder(session, message.lane(), channel);
         order.findBarriers(order.oldestWaitingOfEachEvent());
@@ -94,15 +101,19 @@ public final class LaneOrder {
         return barriers.stream().anyMatch(barrier -> barrier.isBefore(publishedAt, id));
     }
 
-    /** A row without an event is never held back: it is given its event first, or cannot be delivered at all. */
+    /**
+     * Returns whether a row must wait behind an older message. A row without an event key never does: it is rekeyed
+     * first, or cannot be delivered at all.
+     */
     boolean isHeldBack(InboxRow candidate) {
         return candidate.blocked()
                 || (candidate.eventKey() != null && isBehindBarrier(candidate.publishedAt(), candidate.id()));
     }
 
     /**
-     * Whether no older message has a receiver. One that has is opened here, whether or not its wake-up has run. Ask after the
-     * candidate's receivers were found: the transaction that created them may have created others too.
+     * Returns whether the candidate goes next, because no older message of its lane has a receiver. An older one that
+     * has is opened here, even before its wake-up. Call it after the candidate's receivers were found: the transaction
+     * that created them may have created receivers for older messages too.
      */
     boolean isNext(InboxRow candidate, Predicate<Position> hasReceiver) {
         if (candidate.othersWaiting() == InboxRow.OthersWaiting.NONE) {
@@ -118,7 +129,10 @@ public final class LaneOrder {
         return oldest != null && oldest.id().equals(candidate.id());
     }
 
-    /** One index look-up for each event, however many rows are held back. */
+    /**
+     * Returns the oldest waiting row of each event in the lane. Costs one index lookup per event, however many rows are
+     * held back.
+     */
     private List<Position> oldestWaitingOfEachEvent() {
         List<Position> rows = new ArrayList<>();
         for (Position row = inbox.nextWaiting(lane, "");

@@ -10,11 +10,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The lanes that wait for memory. They hold no worker or connection, and are offered again when their memory is granted. Thread safe. */
+/**
+ * The lanes that wait for memory. They hold no worker or connection, and are offered again when their memory is
+ * granted. Thread safe.
+ */
 @Internal
 public final class MemoryWaits {
 
-    /** Granted memory is taken back after this time if the lane gets no worker, as when the steps of its channel hang. */
+    /**
+     * How long granted memory stays reserved for a lane that gets no worker, as when the process steps of its channel
+     * hang.
+     */
     private static final Duration UNCLAIMED = Duration.ofSeconds(10);
 
     private final MessageMemory memory;
@@ -27,7 +33,10 @@ public final class MemoryWaits {
         this.onGrant = onGrant;
     }
 
-    /** Returns the reservation that the lane has waited with, or an empty one. The caller closes it, or hands it to {@link #keep}. */
+    /**
+     * Removes and returns the lane's kept reservation, or returns an empty one. The caller must close it or pass it to
+     * {@link #keep}.
+     */
     synchronized BodyReservation claim(Lane lane) {
         grantedSince.remove(lane);
         BodyReservation kept = waiting.remove(lane);
@@ -42,7 +51,10 @@ public final class MemoryWaits {
         return waiting.containsKey(lane);
     }
 
-    /** Call it several times a second. The lane stays in the queue, and requests memory again when it gets a worker. */
+    /**
+     * Releases granted memory that no worker has claimed in time. The lane stays in the relay's queue, and requests
+     * memory again when it gets a worker. Call it several times a second.
+     */
     public synchronized void releaseUnclaimed() {
         long now = System.nanoTime();
         for (Lane lane : List.copyOf(waiting.keySet())) {

@@ -17,8 +17,9 @@ import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
 
 /**
- * Gives a row the keys that its message has with today's channel and event files: one that was stored without keys, or that an
- * operator retries. So it is ordered and deduplicated like any other. Runs under the lock of the row's present lane.
+ * Recomputes a row's keys from the currently deployed channel and event files, if it was stored without keys or is
+ * retried by an operator. It is then ordered and deduplicated like any other row. Runs under the lock of the row's
+ * current lane.
  */
 @Internal
 public final class Rekeying {
@@ -33,13 +34,13 @@ public final class Rekeying {
 
     sealed interface Result {}
 
-    /** The delivery goes on. */
+    /** The row keeps its keys, and its delivery continues. */
     record Unchanged() implements Result {}
 
-    /** The row has new keys, and takes its turn in this lane. */
+    /** The row has new keys, and is delivered later from the given lane. */
     record Moved(Lane lane) implements Result {}
 
-    /** It is not to be delivered: filtered, unreadable, a duplicate or a conflict. */
+    /** The message must not be delivered: it is filtered, unreadable, a duplicate or a deduplication conflict. */
     record Rejected(RowChange change) implements Result {}
 
     static boolean isDue(InboxRow row) {
@@ -47,7 +48,11 @@ public final class Rekeying {
         return !row.cleared() && (row.eventKey() == null || retriedOrKeyless);
     }
 
-    /** @param write false if the database has refused the keys: then only the filter is asked */
+    /**
+     * Reads the message's keys again, and stores them if they improve on the row's.
+     *
+     * @param write false if the database has refused the new keys; the message is then only checked against the filter
+     */
     Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
         reader.refresh();
         KeyReader keys = new KeyReader(reader, row.eventKey());
@@ -58,10 +63,10 @@ public final class Rekeying {
         }
         if (read.reading() instanceof ReadResult.Unreadable unreadable
                 && read.keys().eventKey() == null) {
-            // The filter has not passed it, and may be what fails.
+            // The filter has not accepted the message, and may itself be what fails, so do not deliver it.
             return new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()));
         }
-        // Keys that differ each time they are read would move the row for ever.
+        // Read the keys twice: keys that differ on every read would move the row between lanes forever.
         if (!write
                 || !improves(row, read)
                 || !read.keys().equals(keys.read(channel, message, orderingKey).keys())) {

@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The registry of the deliveries that run on this node. It counts blocked ones, marks long ones, reports stuck ones, and times them out. Thread safe. */
+/**
+ * The registry of the deliveries that run on this node. It counts blocked deliveries, marks long ones as
+ * {@code IN_WORK}, reports stuck ones, and enforces the delivery timeout. Thread safe.
+ */
 @Internal
 public final class RunningDeliveries {
     private static final Logger log = LoggerFactory.getLogger(RunningDeliveries.class);
 
     /**
-     * A delivery counts as blocked after so many times the time that claiming its message took. A busy processor or a slow database slows
-     * both, and more workers would not help there.
+     * A delivery counts as blocked after this multiple of the time that claiming its message took. The threshold is
+     * relative because a busy CPU or a slow database slows both, and more workers would not help then.
      */
     private static final int CLAIMS_UNTIL_BLOCKED = 15;
 
@@ -45,27 +48,37 @@ public final class RunningDeliveries {
     private final Duration stuckAfter;
     private final Duration timeout;
 
-    /** A timeout of zero is none. */
+    /** Creates an empty registry. A {@code timeout} of zero disables the delivery timeout. */
     public RunningDeliveries(Duration stuckAfter, Duration timeout) {
         this.stuckAfter = stuckAfter;
         this.timeout = timeout;
     }
 
-    /** Within the delivery's engine command, on its thread. */
+    /**
+     * Registers a delivery. Call it on the delivering thread, inside its engine command.
+     *
+     * @param claim how long it took to claim the message
+     */
     Running begin(InboxRow row, Duration claim) {
         Running running = new Running(row, claim);
         all.add(running);
         return running;
     }
 
-    /** Counts those of these threads that wait for something else than the processor or the database. */
+    /**
+     * Counts the deliveries on the given threads that run so long that they presumably wait for something other than
+     * the CPU or the database.
+     */
     public int blocked(Set<Thread> threads) {
         return (int) all.stream()
                 .filter(running -> threads.contains(running.thread) && running.exceeds(running.blockedAfter))
                 .count();
     }
 
-    /** Call it several times a second; it needs no database. */
+    /**
+     * Logs stuck deliveries, and interrupts those that exceed the timeout. Needs no database. Call it several times a
+     * second.
+     */
     public void watch() {
         for (Running running : all) {
             if (!running.stuck && running.exceeds(stuckAfter)) {
@@ -78,8 +91,9 @@ public final class RunningDeliveries {
     }
 
     /**
-     * Marks the rows of long deliveries as {@code IN_WORK}; call it once a second. A process that takes all memory kills its node. The
-     * next node finds the mark and counts a failure; without it, the message would kill one node after the other.
+     * Marks the rows of long deliveries as {@code IN_WORK}. If a process step crashes its node, for example by using
+     * all memory, the next node finds the mark and counts a failure. Without the mark, the message would crash one node
+     * after another. Call it once a second.
      */
     public void markLongOnes(InboxTransactions transactions) {
         List<Running> due = all.stream().filter(Running::needsMark).toList();
@@ -93,7 +107,7 @@ public final class RunningDeliveries {
                 MessageState.OPEN, due.stream().map(running -> running.row.id()).toList());
         List<Long> marked = new ArrayList<>();
         for (Running running : due) {
-            // A row that cannot be locked is being written, or is the uncommitted row of a direct delivery.
+            // A row that cannot be locked is being updated, or is the uncommitted row of an afterCorrelation delivery.
             if (running.beginMark(locked.contains(running.row.id()))) {
                 marked.add(running.row.id());
             }
@@ -110,7 +124,10 @@ public final class RunningDeliveries {
                 .toList();
     }
 
-    /** Has no cause: an interruption in the chain would count as the node's shutdown, and be retried without a limit. */
+    /**
+     * Signals that a delivery exceeded its timeout. It has no cause on purpose: an interruption in the cause chain
+     * would be classified as a shutdown of the node, and be retried without a limit.
+     */
     static final class DeliveryTimeoutException extends FlowableException {
         private static final long serialVersionUID = 1L;
 
@@ -140,7 +157,10 @@ public final class RunningDeliveries {
                     claim.toNanos() * CLAIMS_UNTIL_BLOCKED, BLOCKED_EARLIEST.toNanos(), BLOCKED_LATEST.toNanos()));
         }
 
-        /** Runs the process under the timeout. A step that ignores the interrupt keeps its lane locked, and fails when it returns. */
+        /**
+         * Runs the process under the timeout. A step that ignores the interrupt keeps its lane locked, and fails when
+         * it returns.
+         */
         <T> T withTimeout(Supplier<T> process) {
             synchronized (this) {
                 inProcess = true;
@@ -155,7 +175,7 @@ public final class RunningDeliveries {
         private synchronized void leaveProcess() {
             inProcess = false;
             if (timedOut) {
-                var unused = Thread.interrupted(); // the rollback must not see it
+                var unused = Thread.interrupted(); // the interrupt must not break the rollback
                 throw new DeliveryTimeoutException(timeout);
             }
         }
@@ -171,14 +191,17 @@ public final class RunningDeliveries {
             return !markTried && exceeds(MARK_AFTER);
         }
 
-        /** Returns whether to write the mark: not after the end, when nobody would remove it. */
+        /**
+         * Returns whether to write the {@code IN_WORK} mark. It is not written after the delivery has ended, because
+         * nothing would remove it.
+         */
         private synchronized boolean beginMark(boolean rowLocked) {
             markTried = true;
             marked = rowLocked && !ended;
             return marked;
         }
 
-        /** Leaves the registry, and returns whether the row was marked. */
+        /** Unregisters the delivery, and returns whether its row was marked {@code IN_WORK}. */
         synchronized boolean end() {
             ended = true;
             all.remove(this);

@@ -1,5 +1,5 @@
 /**
- * Delivers one message: locks its lane, has it correlated, and writes what becomes of its row in the same transaction.
+ * Delivers one message: locks its lane, correlates it, and updates its row in the same transaction.
  */
 @NullMarked
 package io.github.flowablepubsub.delivery;

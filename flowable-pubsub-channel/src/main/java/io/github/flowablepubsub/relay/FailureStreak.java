@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Failures of one activity since its last success. Thread safe. */
+/** Tracks the consecutive failures of one relay task, such as the sweep, since its last success. Thread safe. */
 final class FailureStreak {
     private final Duration patience;
     private long first;
@@ -28,7 +28,7 @@ final class FailureStreak {
         error = DatabaseFailures.summary(failure);
     }
 
-    /** The last failure, if they have gone on for longer than the patience. */
+    /** Returns a summary of the last failure if the streak has lasted for at least the configured duration. */
     synchronized Optional<String> lasting() {
         return Optional.ofNullable(error).filter(any -> last - first >= patience.toNanos());
     }

@@ -18,10 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes that this node is to look at, in memory. A lane is worked on by one thread of this node at a time; one that is
- * offered meanwhile is looked at once more, so that no offer is lost to a look that had already begun. A free thread goes to the
- * channel that has the fewest, so that a burst of one does not hold up the others. Offers beyond a channel's capacity are dropped:
- * the sweeps find them. Thread safe.
+ * The in-memory queue of lanes that this node's workers visit. Thread safe.
+ *
+ * <p>Only one worker of this node has a lane at a time. A lane that is offered during a visit is visited again, so that
+ * no offer is lost. A free worker goes to the channel that has the fewest, so that a burst on one channel does not
+ * delay the others. Offers beyond a channel's capacity are dropped; the sweep finds those lanes later.
  */
 final class LaneQueue {
 
@@ -33,15 +34,21 @@ final class LaneQueue {
 
     private record Delayed(Lane lane, long dueNanos) {}
 
-    /** Whether a channel may have one more worker. Asked under the queue's lock. */
+    /** Decides whether a channel may have one more worker. Called under the queue's lock. */
     interface Admission {
         boolean admits(ChannelId channel, Multiset<ChannelId> busy);
     }
 
-    /** Empty lanes in a row that show a channel's queue to be stale, as after a backlog was discarded by SQL. */
+    /**
+     * The number of consecutive empty lanes after which a channel's queue counts as stale, as when a backlog was
+     * discarded by SQL.
+     */
     private static final int STALE_AFTER = 20;
 
-    /** Expiry and a stale backlog take one worker at a time, unless that one needs longer than this. */
+    /**
+     * Expired messages and a stale backlog get one worker at a time. Another worker joins once a visit takes longer
+     * than this.
+     */
     private static final Duration BULK_PATIENCE = Duration.ofMillis(100);
 
     /** A channel with fewer ready lanes than this can take the next page of its backlog. */
@@ -53,10 +60,13 @@ final class LaneQueue {
     private @Nullable Lane bulkLane;
     private long bulkSince;
 
-    /** Among equals the first channel comes next. */
+    /**
+     * The lanes that wait for a worker, by channel. Of channels with equally many workers, the first in this map goes
+     * next.
+     */
     private final Map<ChannelId, ReadyLanes> ready = new LinkedHashMap<>();
 
-    /** A channel for each of its lanes that a thread works on. */
+    /** The number of busy workers of each channel. */
     private final Multiset<ChannelId> working = HashMultiset.create();
 
     private int readyCount;
@@ -66,7 +76,7 @@ final class LaneQueue {
     private final Map<Lane, Long> delays = new HashMap<>();
     private boolean closed;
 
-    /** The channels whose backlog {@link #awaitRefill} waits for; empty while nobody waits. */
+    /** The channels that {@link #awaitRefill} currently waits for; empty while no thread waits. */
     private Set<ChannelId> awaited = Set.of();
 
     /** The channels that have changed a row since {@link #awaitRefill} last returned. */
@@ -82,9 +92,9 @@ final class LaneQueue {
     }
 
     /**
-     * Offers a lane to be looked at as soon as possible.
+     * Offers a lane for a visit as soon as possible.
      *
-     * @return true when it was queued; false when it was there already, or the queue is full
+     * @return true if the lane was added; false if it is already queued or running, or the queue is full or closed
      */
     boolean offer(Lane lane) {
         return offer(lane, Priority.FRESH);
@@ -112,7 +122,7 @@ final class LaneQueue {
         notifyAll();
     }
 
-    /** Offers a lane to be looked at after a while; of several times the earliest counts. */
+    /** Offers a lane after a delay. If a lane is offered with several delays, the earliest applies. */
     synchronized void offerAfter(Lane lane, Duration delay) {
         long due = System.nanoTime() + delay.toNanos();
         Long known = delays.get(lane);
@@ -123,12 +133,14 @@ final class LaneQueue {
         }
     }
 
-    /** Takes the next lane, waiting for one; the caller must {@link #release} it. */
+    /** Takes the next lane, and blocks until there is one. The caller must {@link #release} it. */
     Lane take() throws InterruptedException {
         return Objects.requireNonNull(take(Duration.ofNanos(Long.MAX_VALUE)));
     }
 
-    /** The same; null if there is none in time. */
+    /**
+     * Takes the next lane, or returns null if there is none within the timeout. The caller must {@link #release} it.
+     */
     synchronized @Nullable Lane take(Duration timeout) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
@@ -149,7 +161,7 @@ final class LaneQueue {
         }
     }
 
-    /** Whether a lane waits only for a worker. */
+    /** Returns whether a lane is ready that an additional worker could take now. */
     synchronized boolean needsWorker() {
         offerDelayed();
         return nextChannel() != null;
@@ -169,14 +181,16 @@ final class LaneQueue {
         return next;
     }
 
-    /** Whether the channel's next lane is expired, or probably empty. */
+    /** Returns whether the channel's next lane is low-priority bulk work: an expiry, or part of a stale backlog. */
     private boolean isBulk(ChannelId channel, ReadyLanes lanes) {
         Priority next = lanes.next();
         return next == Priority.EXPIRY
                 || (next == Priority.BACKLOG && !lanes.hasFresh() && emptyInARow.count(channel) > STALE_AFTER);
     }
 
-    /** Notes what a worker found in a lane. */
+    /**
+     * Records the result of a visit, to detect a stale queue and to wake the sweep when a backlog needs its next page.
+     */
     synchronized void visited(ChannelId channel, InboxDelivery.Visit visit) {
         if (visit != InboxDelivery.Visit.EMPTY) {
             emptyInARow.setCount(channel, 0);
@@ -204,7 +218,7 @@ final class LaneQueue {
         return lane;
     }
 
-    /** Offers what has come due; returns the time until the next. */
+    /** Offers the delayed lanes that are due, and returns the nanoseconds until the next one is. */
     private synchronized long offerDelayed() {
         while (true) {
             Delayed next = delayed.peek();
@@ -220,9 +234,9 @@ final class LaneQueue {
     }
 
     /**
-     * Gives a lane back.
+     * Ends a worker's visit to a lane, and queues the lane again if needed.
      *
-     * @param next when to look again, null for not at all unless it was offered meanwhile
+     * @param next the delay until the next visit; null for none, unless the lane was offered meanwhile
      */
     synchronized void release(Lane lane, @Nullable Duration next) {
         working.remove(lane.channel());
@@ -239,8 +253,8 @@ final class LaneQueue {
     }
 
     /**
-     * Waits until one of these channels runs short of ready lanes, or the time is over. Only a channel that has changed a row counts: a
-     * full page may consist of keys that cannot go on.
+     * Waits until one of these channels runs short of ready lanes, or until the timeout. Only a channel that has
+     * changed a row counts, because a full page of due rows may consist of keys that cannot progress.
      */
     synchronized void awaitRefill(Set<ChannelId> backlogs, Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -267,12 +281,12 @@ final class LaneQueue {
         return lanes == null ? 0 : lanes.size();
     }
 
-    /** Lanes that a thread works on. */
+    /** Counts the lanes that workers have taken and not released yet. */
     synchronized int running() {
         return statuses.size() - readyCount;
     }
 
-    /** Forgets everything that nobody works on, and takes no more offers. The table keeps it all. */
+    /** Drops all queued and delayed lanes, and refuses further offers. Their messages stay in the inbox table. */
     synchronized void close() {
         closed = true;
         statuses.values().removeIf(status -> status == Status.QUEUED);
@@ -283,7 +297,7 @@ final class LaneQueue {
         notifyAll();
     }
 
-    /** Takes offers again. */
+    /** Accepts offers again after {@link #close}. */
     synchronized void open() {
         closed = false;
     }

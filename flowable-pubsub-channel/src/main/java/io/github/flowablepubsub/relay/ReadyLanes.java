@@ -10,17 +10,20 @@ import java.util.Set;
 /** The lanes of one channel that wait for a worker, by priority. Guarded by {@link LaneQueue}. */
 final class ReadyLanes {
     enum Priority {
-        /** Memory was granted to the lane, and is unused until a worker takes it. */
+        /** The lane's memory request was granted, and that memory is idle until a worker takes the lane. */
         GRANTED,
         /** A message has just arrived, was woken, or is to be retried. */
         FRESH,
-        /** Found in the table by a sweep. */
+        /** A sweep found the lane in the inbox table. */
         BACKLOG,
         /** A waiting message has expired, or is due for its alert. */
         EXPIRY
     }
 
-    /** Fresh lanes in a row, until the backlog gets a turn. Expired rows that stay behind join it with the next sweep. */
+    /**
+     * The number of consecutive fresh lanes after which the backlog gets a turn. Expiry needs no such turn: the next
+     * sweep offers its remaining rows as backlog.
+     */
     private static final int FRESH_IN_A_ROW = 3;
 
     private final Map<Priority, Set<Lane>> byPriority = new EnumMap<>(Priority.class);
@@ -38,7 +41,7 @@ final class ReadyLanes {
         of(priority).add(lane);
     }
 
-    /** Whose turn it is. */
+    /** Returns the priority from which the next lane is taken. */
     Priority next() {
         if (!of(Priority.GRANTED).isEmpty()) {
             return Priority.GRANTED;

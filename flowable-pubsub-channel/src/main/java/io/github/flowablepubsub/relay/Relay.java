@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves stored messages into the engine. Workers take lanes from a queue. Lanes that this node has stored or woken are offered directly,
- * and a sweep of the table finds the rest. Thread safe, but only one thread may sweep.
+ * Delivers stored messages to the engine, with workers that take lanes from a queue. Lanes that this node has stored or
+ * woken are offered directly, and a sweep of the inbox table finds the rest. Thread safe, but only one thread may
+ * sweep.
  */
 @Internal
 public final class Relay {
@@ -31,7 +32,10 @@ public final class Relay {
     /** The interval at which {@link #resize} is to be called. */
     public static final Duration RESIZE_INTERVAL = Duration.ofMillis(100);
 
-    /** Sweep intervals between two whole passes, which also find lost wake-ups: a minute by default. */
+    /**
+     * The number of sweep intervals between two whole passes, which scan from the oldest due time and also find lost
+     * wake-ups. That is one minute by default.
+     */
     public static final int SWEEPS_PER_WHOLE_PASS = 12;
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
@@ -47,7 +51,10 @@ public final class Relay {
 
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(2);
 
-    /** Sweep intervals of failures until the relay counts as failing: 20 seconds by default. */
+    /**
+     * The number of sweep intervals that failures must last before the relay is reported as failing. That is 20 seconds
+     * by default.
+     */
     private static final int FAILING_AFTER = 4;
 
     private final DeliveryContext context;
@@ -68,7 +75,8 @@ public final class Relay {
     /**
      * Creates a relay that is not started yet.
      *
-     * @param paused only saves statements: the statement that claims a message enforces the pause
+     * @param paused whether a channel is paused; only an optimization, because the query that claims a message enforces
+     *     the pause
      */
     public Relay(
             DeliveryContext context,
@@ -96,7 +104,10 @@ public final class Relay {
         return capacity.concurrency().maxWorkers() > 0;
     }
 
-    /** Returns why deliveries or sweeps keep failing, whatever the message. Never blocks. */
+    /**
+     * Returns the last error if the workers or the sweep keep failing. Failures that are recorded on a message's row do
+     * not count. Never blocks.
+     */
     public Optional<String> failure() {
         return deliveryFailures.lasting().or(sweepFailures::lasting);
     }
@@ -109,8 +120,8 @@ public final class Relay {
     }
 
     /**
-     * Offers a lane in which an operator has changed a message. Never blocks. Most of a bulk retry is left to the sweeps, so that new
-     * messages do not queue behind all of it.
+     * Offers a lane in which an operator has changed a message. Most of a bulk retry is left to the sweep, so that new
+     * messages do not queue behind all of it. Never blocks.
      */
     public void offerRepaired(Lane lane) {
         if (relays() && queue.ready(lane.channel()) < MAX_REPAIRED) {
@@ -118,7 +129,7 @@ public final class Relay {
         }
     }
 
-    /** Starts the workers; does nothing if they run. */
+    /** Starts the workers, unless they are already running. */
     public synchronized void start() {
         if (workers == null) {
             queue.open();
@@ -127,7 +138,10 @@ public final class Relay {
         }
     }
 
-    /** Stops the workers. A running delivery may finish within the timeout; after that it is interrupted, and rolls back. */
+    /**
+     * Stops the workers. A running delivery may finish within the timeout; after that it is interrupted, and rolls
+     * back.
+     */
     public synchronized void stop(Duration timeout) {
         RelayWorkers stopping = workers;
         queue.close();
@@ -146,7 +160,7 @@ public final class Relay {
         memoryWaits.releaseAll();
     }
 
-    /** Adapts the number of workers, and takes back memory that no worker has claimed. It needs no database. */
+    /** Adjusts the number of workers, and releases granted memory that no worker has claimed. Needs no database. */
     public void resize() {
         RelayWorkers current = workers;
         if (current != null) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads that deliver from the queue, from one start of the relay to its stop. There are more while process steps block. */
+/** The relay's worker threads, from one start to the next stop. The pool grows while process steps block. */
 final class RelayWorkers {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
@@ -55,7 +55,10 @@ final class RelayWorkers {
                 Threads.numbered("pubsub-relay-%d"));
     }
 
-    /** Doubles the workers while work is due and half of them are blocked, and removes them one by one afterwards. Replaces dead ones. */
+    /**
+     * Doubles the workers while lanes are ready and at least half of the workers are blocked, and removes them one by
+     * one afterwards. Also replaces workers that have died.
+     */
     synchronized void resize(RunningDeliveries deliveries) {
         if (2 * (deliveries.blocked(threads) + capacity.waitingForConnection(threads)) >= wanted) {
             calmIntervals = 0;
@@ -71,7 +74,7 @@ final class RelayWorkers {
         }
     }
 
-    /** Interrupts the workers, and waits so long for them. */
+    /** Interrupts the workers, and waits up to the timeout for them to end. */
     void stop(Duration timeout) throws InterruptedException {
         synchronized (this) {
             executor.shutdownNow();
@@ -93,7 +96,10 @@ final class RelayWorkers {
         }
     }
 
-    /** While the database is unavailable it backs off, so that it neither spins nor floods the log. */
+    /**
+     * Runs one worker's loop. It backs off exponentially after a failure, so that it neither spins nor floods the log
+     * while the database is unavailable.
+     */
     private void work() {
         threads.add(Thread.currentThread());
         try {
@@ -136,7 +142,7 @@ final class RelayWorkers {
 
             queue.release(lane, next.after());
             if (!executor.isShutdown()) {
-                var unused = Thread.interrupted(); // a process's own step may have set it
+                var unused = Thread.interrupted(); // a process step may have set the interrupt flag
             }
         }
     }

@@ -28,16 +28,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds due messages in the table and offers their lanes: what other nodes stored, retries, repairs by SQL, messages whose time
- * to live is over. An idle pass is one statement.
+ * Finds due messages in the inbox table and offers their lanes: messages that other nodes stored, retries, repairs by
+ * SQL, and expired messages. An ordinary pass that finds nothing costs one query per 50 channels.
  */
 final class Sweep {
 
-    /** Rows that one pass reads per channel and state. */
+    /** The maximum number of rows that one pass reads per channel and state. */
     static final int PAGE = 500;
-    /** Channels in one statement. */
+    /** The maximum number of channels in one query. */
     private static final int CHANNELS = 50;
-    /** Lanes that one pass visits in their own order, see {@link #nextLanes}. */
+    /** The maximum number of lanes per channel that one pass offers in key order, whether or not they are due. */
     private static final int WALK = 50;
 
     private static final OffsetDateTime BEGINNING = OffsetDateTime.parse("1970-01-02T00:00:00Z");
@@ -47,13 +47,13 @@ final class Sweep {
     private final MemoryWaits memoryWaits;
 
     /**
-     * Where the search for a channel's due rows starts. Dead index entries before it are slow to read on PostgreSQL. Only the whole
-     * pass, about once a minute, starts at the beginning.
+     * The due time from which each channel's rows are searched, which skips dead index entries that are slow to read on
+     * PostgreSQL. Only the whole pass, about once a minute, searches from the beginning.
      */
     private final Map<ChannelId, OffsetDateTime> searchFrom = new HashMap<>();
 
     private @Nullable OffsetDateTime lastWholePass;
-    /** The order key that {@link #nextLanes} visited last. */
+    /** The last order key of each channel that {@link #nextLanes} offered, where the next pass continues. */
     private final Map<ChannelId, String> lastVisited = new HashMap<>();
 
     Sweep(InboxTransactions transactions, LaneQueue lanes, MemoryWaits memoryWaits) {
@@ -63,23 +63,25 @@ final class Sweep {
     }
 
     /**
-     * What a pass came to.
+     * The result of one pass.
      *
-     * @param backlogs the channels that had a full page
-     * @param offered lanes that were not in the queue yet
+     * @param backlogs the channels that returned a full page of due rows
+     * @param offered the number of lanes that were newly added to the queue
      */
     record Pass(Set<ChannelId> backlogs, int offered) {}
 
     /**
-     * Makes one pass over these channels.
+     * Makes one pass over these channels, and offers the lanes that have due rows.
      *
-     * @param whole from the beginning of time, not only from where the last whole pass found something; about once a minute
+     * @param whole true to search all due times, about once a minute; false to start where the last whole pass found
+     *     rows
      */
     Pass due(Collection<ChannelId> channels, boolean whole) {
         OffsetDateTime begin =
                 whole ? transactions.call(session -> session.inbox().now()) : lastWholePass;
         Set<ChannelId> backlogs = new HashSet<>();
-        // A lane that waits for memory is offered when it gets it. The whole pass finds out whether it still needs it.
+        // Skip lanes that wait for memory: the grant offers them. Only the whole pass visits them, to check that they
+        // still need the memory.
         Predicate<Lane> skipped = lane -> !whole && memoryWaits.contains(lane);
         int offered = 0;
         List<DueFrom> all = channels.stream()
@@ -115,7 +117,10 @@ final class Sweep {
         return new Pass(backlogs, offered);
     }
 
-    /** Keys of those channels that have open rows, due or not. One statement, so that idle channels cost none of their own. */
+    /**
+     * Returns the keys of the channels that have open rows, due or not. Uses one query, so that an idle channel costs
+     * none of its own.
+     */
     private Set<String> withOpenRows(List<DueFrom> channels) {
         List<ChannelId> ids = channels.stream().map(DueFrom::channel).toList();
         return transactions.call(session -> session.operators().countUnfinished(ids, 1)).stream()
@@ -130,16 +135,22 @@ final class Sweep {
                 .orElse(orElse);
     }
 
-    /** Opens waiting rows whose time has come: the relay looks once more and parks them if their time to live is over. */
+    /**
+     * Opens waiting rows that are due and offers their lanes. The delivery attempt then raises their alert, or parks or
+     * discards them if they have expired.
+     */
     private int openExpired(List<DueRow> rows) {
         if (!rows.isEmpty()) {
             List<Long> ids = rows.stream().map(DueRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
         }
-        return offer(rows, Priority.EXPIRY, lane -> false); // after the commit: before it a look would find nothing
+        return offer(rows, Priority.EXPIRY, lane -> false); // after the commit, or a worker would find no open row
     }
 
-    /** Offers their lanes in any order, so that several nodes mostly take different ones. */
+    /**
+     * Offers the rows' lanes in random order, so that several nodes mostly take different ones. Returns how many were
+     * newly queued.
+     */
     private int offer(List<DueRow> rows, Priority priority, Predicate<Lane> skipped) {
         List<Lane> due = new ArrayList<>(rows.stream()
                 .map(DueRow::lane)
@@ -151,8 +162,8 @@ final class Sweep {
     }
 
     /**
-     * Visits the next lanes in the order of their keys, whatever is due in them. Messages behind a failing one may fill the whole
-     * page of due rows; they must not hide the others.
+     * Offers a channel's next lanes in key order, whether or not they are due. Messages behind a failing one may fill
+     * the whole page of due rows, and must not hide other lanes.
      */
     private int nextLanes(ChannelId channel, Predicate<Lane> skipped) {
         Set<Lane> walked = transactions.call(session -> {

@@ -1,6 +1,6 @@
 /**
- * Chooses the next lane to deliver from: the worker threads, their queue, and the sweep of the table. It also has
- * deprecated types that keep older applications compiling.
+ * Chooses the next lane to deliver from: the worker threads, their queue, and the sweep of the inbox table. Also
+ * contains deprecated types that keep older applications compiling.
  */
 @NullMarked
 package io.github.flowablepubsub.relay;

@@ -30,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The consumer of one subscription of a channel: a subscriber of the client library brings messages, the intake stores or delivers
- * them. Every second it looks whether Pub/Sub serves the subscriber, starts one where there is none, and tells what is wrong.
+ * Consumes one subscription of a channel: the client library's subscribers receive messages, and the intake stores or
+ * delivers them. A check every second verifies that Pub/Sub serves the streams, starts or restarts the subscribers, and
+ * reports failures.
  */
 final class ChannelConsumer {
 
     private static final Logger log = LoggerFactory.getLogger(ChannelConsumer.class);
 
-    /** Until the next start, after one that failed. */
+    /** The delay before a failed subscriber is restarted. */
     private static final Duration RESTART = Duration.ofSeconds(3);
 
     private final RegisteredChannel channel;
@@ -50,19 +51,27 @@ final class ChannelConsumer {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicBoolean checking = new AtomicBoolean();
 
-    /** When the last message was answered, or the first one came in. */
+    /**
+     * When a message was last acked or nacked, or arrived while none was outstanding. Used to detect a hanging intake.
+     */
     private volatile Instant progress = Instant.now();
 
-    /** @param error what is wrong, null for nothing */
+    /**
+     * The consumer's state and when it was entered.
+     *
+     * @param error the current problem; null if there is none
+     */
     private record Condition(State state, Instant since, @Nullable String error) {}
 
-    /** Written under the lock, read without: a status never waits. */
+    /**
+     * The consumer's current state. Written under the lock but read without it, so that a status query never blocks.
+     */
     private volatile Condition condition = new Condition(State.CONNECTING, Instant.now(), null);
 
-    /** The session that pulls; null while there is none. */
+    /** The session that currently pulls messages; null while there is none. */
     private volatile @Nullable PullSession session;
 
-    /** Sessions that a pause has ended, and that still hold messages. */
+    /** Sessions that stopped pulling because of a pause, and still have outstanding messages. */
     private final List<PullSession> draining = new CopyOnWriteArrayList<>();
 
     ;
@@ -110,7 +119,7 @@ final class ChannelConsumer {
         }
     }
 
-    /** Compares the channel as it is deployed now with the settings of the subscription, on a thread of its own. */
+    /** Compares the deployed channel with the settings of its subscription, on a separate thread. */
     void checkSubscription(RegisteredChannel current) {
         check.start(current);
     }
@@ -131,7 +140,7 @@ final class ChannelConsumer {
                 pause(pause);
             } else if (current == null) {
                 if (Instant.now().isAfter(nextStart)) {
-                    context.store().probe(); // without the lock: it may take as long as the pool's timeout
+                    context.store().probe(); // outside the lock: it may block for the pool's timeout
                     context.pauses().refresh(channel);
                     connect();
                 }
@@ -151,7 +160,7 @@ final class ChannelConsumer {
         if (condition.state() == State.STOPPED
                 || Instant.now().isBefore(nextStart)
                 || context.pauses().reason(channel.id()) != null) {
-            return; // stopped, paused, or the database was away again, since it was asked
+            return; // stopped, paused or failed again since the caller's check
         }
         if (condition.state() == State.PAUSED) {
             log.info("Channel {} resumes consuming {}", channel.id(), subscription);
@@ -183,7 +192,10 @@ final class ChannelConsumer {
         return pull.connections().inbound(channel.id().key(), channel.config().connection());
     }
 
-    /** An old emulator goes on sending messages to a stream that was closed. */
+    /**
+     * Returns whether the streams may be replaced. On an old emulator, which answers no pings, they may not: it keeps
+     * sending messages to a closed stream.
+     */
     private boolean canRenew(PullStreams current) {
         return current.answersPings() || connection().emulatorHost() == null;
     }
@@ -243,7 +255,10 @@ final class ChannelConsumer {
         outstanding.decrementAndGet();
     }
 
-    /** While the database is away, messages are given back after {@code patience}. So something else must hang. */
+    /**
+     * Returns whether the intake of an {@code afterStore} channel hangs. A database outage ends in nacks after one
+     * timeout, so no ack or nack for twice that time means that a call does not return.
+     */
     private boolean hangs() {
         Duration longest = context.patience().multipliedBy(2);
         return channel.config().policy().ack() == Ack.AFTER_STORE
@@ -268,13 +283,13 @@ final class ChannelConsumer {
             if (flow.isOutdated() && canRenew(current)) {
                 current.finish();
             }
-            // A subscriber with messages in hand may be at the limit of its flow control, and silent for that.
+            // With outstanding messages, a stream may be silent only because it has reached its flow control limit.
             if (!pull.maxSilence().isZero() && outstanding.get() == 0 && canRenew(current)) {
                 current.renewSilent(pull.maxSilence(), stalls::renewing);
             }
         } else {
             if (current.takeNotFound()) {
-                // An emulator forgets everything when it restarts.
+                // An emulator loses its subscriptions when it restarts.
                 pull.connections().autoCreate().subscription(subscription);
             }
             String trouble = current.trouble();
@@ -284,7 +299,10 @@ final class ChannelConsumer {
         }
     }
 
-    /** Gives back what the subscriber has in hand, and has another one started when the database answers. */
+    /**
+     * Abandons the current session, which nacks the messages that it still hands over. A later check starts a new
+     * session once the database is available.
+     */
     private synchronized void restart(String why) {
         nextStart = Instant.now().plus(RESTART);
         PullSession current = session;
@@ -327,7 +345,10 @@ final class ChannelConsumer {
         }
     }
 
-    /** Stops pulling, stores and acks what came in, nacks the rest; bounded by twice the stop timeout. */
+    /**
+     * Stops pulling, stores and acks the messages already received, and nacks the rest. Takes at most about twice the
+     * stop timeout.
+     */
     void stop() {
         List<PullSession> sessions = new ArrayList<>();
         synchronized (this) {

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Tells a dead connection from a quiet one. After a silence it acknowledges no messages at all: any status from the server proves the
- * connection alive. That call needs no further role, and does not count against the quota for administrator operations. Thread safe.
+ * Distinguishes a dead connection from an idle one. After a silence it sends an Acknowledge request without ack ids:
+ * any status from the server proves that the connection is alive. That call needs no further IAM role, and does not
+ * count against the quota for administrator operations. Thread safe.
  */
 final class ConnectionProbe {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -31,7 +32,7 @@ final class ConnectionProbe {
         this.subscription = subscription;
     }
 
-    /** The server has sent something. */
+    /** Records that the server has sent something, which proves that the connection is alive. */
     void heard() {
         lastHeard = Instant.now();
     }
@@ -44,7 +45,10 @@ final class ConnectionProbe {
         return dead;
     }
 
-    /** Probes the connection of a stream, unless the server was heard lately and since the stream was opened. Never blocks. */
+    /**
+     * Probes the connection of a stream, unless the server has responded both recently and since the stream was opened.
+     * Never blocks.
+     */
     void probeIfSilent(Channel channel, CallOptions options, Instant opened) {
         Instant sent = Instant.now();
         if ((hasHeardSince(opened) && hasHeardSince(sent.minus(SILENCE))) || !underWay.compareAndSet(false, true)) {
@@ -56,11 +60,13 @@ final class ConnectionProbe {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        // A status that the client library makes up has no trailers.
+                        // A status that the client generates itself has no trailers, so trailers prove that the server
+                        // responded.
                         if (status.isOk() || !trailers.keys().isEmpty()) {
                             heard();
                         }
-                        // Other failures end the streams too, and are reported from there.
+                        // Only a timeout means a dead connection. Other failures also end the streams, which report
+                        // them.
                         dead = !hasHeardSince(sent)
                                 && Instant.now().isAfter(sent.plus(TIMEOUT).minusSeconds(1));
                         underWay.set(false);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a consumer for each subscription of the channels that this node knows. Consumers start when the node starts, not before:
- * the engine must be ready.
+ * Runs a consumer for each subscription of the channels that this node knows. Consumers start only when the node
+ * starts, because the engine must be ready.
  */
 @Internal
 public final class ConsumerManager implements ChannelRegistry.Listener {
@@ -54,8 +54,9 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
     /**
      * Creates a manager that is not started yet.
      *
-     * @param relay takes the lanes that have new rows
-     * @param direct delivers for channels with {@code policy.ack: afterCorrelation}; null on a node that delivers nothing
+     * @param relay receives the lanes that have new rows
+     * @param direct delivers for channels with {@code policy.ack: afterCorrelation}; null if the relay is disabled on
+     *     this node
      */
     public ConsumerManager(
             IntakeContext context,
@@ -68,19 +69,22 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         this.direct = direct;
     }
 
-    /** Has each consumer check its subscriber, on a thread of its own so that one that blocks delays no other. */
+    /**
+     * Has each consumer check its subscribers. Each check is a separate scheduler task, so that the caller never waits
+     * for one that blocks.
+     */
     public void checkConsumers() {
         consumers.values().forEach(some -> some.all().forEach(ChannelConsumer::requestCheck));
     }
 
-    /** Starts the consumers of all channels; later ones start as they are deployed. */
+    /** Starts the consumers of all deployed channels. Channels that are deployed later start on deployment. */
     public synchronized void start() {
         running = true;
         context.channels().consuming().forEach(this::channelAvailable);
         channelsReconciled();
     }
 
-    /** Stops all consumers, each in a bounded time, all at once. */
+    /** Stops all consumers in parallel, and waits for them for a bounded time. */
     public synchronized void stop() {
         running = false;
         stop(List.copyOf(consumers.values()));
@@ -107,7 +111,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         }
     }
 
-    /** How the consumers are, one for each subscription. Never blocks on the network or the database. */
+    /** Returns the status of each subscription's consumer on this node. Never blocks on the network or the database. */
     public List<ConsumerStatus> status() {
         return consumers.values().stream()
                 .flatMap(some -> some.all().stream())

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which channels this node does not pull for now, and why. Their messages stay in Pub/Sub. Thread safe. */
+/** Tracks which channels this node currently does not pull, and why. Their messages stay in Pub/Sub. Thread safe. */
 @Internal
 public final class ConsumerPauses {
-    /** Between two calls of {@link #refresh()}. */
+    /** The interval at which {@link #refresh()} is to be called. */
     public static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration UNTIL_NEXT_CHECK = Duration.ofMillis(200);
@@ -40,7 +40,7 @@ public final class ConsumerPauses {
         this.store = store;
     }
 
-    /** Null if the channel is to be consumed. Never blocks. */
+    /** Returns why a channel must not be pulled now, or null if it may be. Never blocks. */
     @Nullable
     String reason(ChannelId channel) {
         ChannelPause pause = paused.find(channel).orElse(null);
@@ -52,7 +52,10 @@ public final class ConsumerPauses {
                 : null;
     }
 
-    /** Asks the database only for channels that have a limit. */
+    /**
+     * Updates which channels are paused by their backlog. Counts rows only for channels that set
+     * {@code consumer.pauseAtBacklog}.
+     */
     public void refresh() {
         channels.consuming().forEach(this::refresh);
     }
@@ -75,7 +78,7 @@ public final class ConsumerPauses {
     void awaitResume(ChannelId channel, BooleanSupplier cancelled) {
         try {
             if (!paused.contains(channel)) {
-                paused.refresh(); // another node has paused it
+                paused.refresh(); // another node has paused the channel
             }
         } catch (RuntimeException e) {
             log.debug("Can't read the paused channels", e);
@@ -85,7 +88,10 @@ public final class ConsumerPauses {
         } while (paused.contains(channel) && !cancelled.getAsBoolean());
     }
 
-    /** Such a channel stores nothing that it can't deliver, and nacks would use up Pub/Sub's delivery attempts. */
+    /**
+     * Returns whether a channel uses {@code afterCorrelation}. Such a channel stops pulling on any pause: it cannot
+     * buffer messages, and nacks would use up Pub/Sub's delivery attempts.
+     */
     private boolean acksAfterCorrelation(ChannelId channel) {
         return channels.find(channel)
                 .filter(found -> found.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION)

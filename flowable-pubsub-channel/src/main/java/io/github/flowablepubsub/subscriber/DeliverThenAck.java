@@ -7,8 +7,8 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import java.util.List;
 
 /**
- * {@code policy.ack: afterCorrelation}: delivers each message on the client's own threads and acks it when that is committed.
- * Whatever is not delivered is nacked, and Pub/Sub's again. Thread safe.
+ * The intake for {@code policy.ack: afterCorrelation}. It delivers each message on the subscriber's callback thread,
+ * and acks it after the commit. A message that is not delivered is nacked. Thread safe.
  */
 final class DeliverThenAck extends MessageIntake {
 
@@ -21,7 +21,10 @@ final class DeliverThenAck extends MessageIntake {
         this.delivery = delivery;
     }
 
-    /** While the database is away the messages in the client's threads wait for it, and so do those behind them. */
+    /**
+     * Does nothing, because this intake never restarts the subscriber. During a database outage, messages wait in the
+     * callback threads, and further ones queue behind them.
+     */
     @Override
     void resume(Runnable restartSubscriber) {}
 
@@ -36,7 +39,10 @@ final class DeliverThenAck extends MessageIntake {
         }
     }
 
-    /** Holds the message for as long as the channel is paused, and for a while if the database is unavailable. */
+    /**
+     * Delivers a message. Holds it for as long as the channel is paused, and up to a timeout while the database is
+     * unavailable.
+     */
     private void deliverPatiently(Received received) {
         long end = System.nanoTime() + context.patience().toNanos();
         while (!isStopped(received)) {
@@ -74,7 +80,10 @@ final class DeliverThenAck extends MessageIntake {
         });
     }
 
-    /** The client waits for the messages in its threads; the others are nacked as their turn comes. */
+    /**
+     * Stops without waiting. The client library waits for running deliveries, and queued messages are nacked when they
+     * reach a callback thread.
+     */
     @Override
     void stop(long timeoutMillis) {
         stopping = true;

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts acked duplicates on their rows. Receiving never waits for a locked row: its copies are counted later. Thread safe. */
+/**
+ * Increments the duplicate count on the rows of acked duplicates. It never waits for a locked row, but counts those
+ * duplicates later. Thread safe.
+ */
 final class DuplicateCounter {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
@@ -24,7 +27,7 @@ final class DuplicateCounter {
     private final MessageStore store;
     private final ScheduledExecutorService scheduler;
 
-    /** Message ids, once for each copy. */
+    /** The ids of duplicates that are still to be counted because their row was locked, once for each copy. */
     private Multiset<String> postponed = HashMultiset.create();
 
     DuplicateCounter(ChannelId channel, MessageStore store, ScheduledExecutorService scheduler) {
@@ -33,7 +36,7 @@ final class DuplicateCounter {
         this.scheduler = scheduler;
     }
 
-    /** A failure is not retried, as its commit may have gone through. */
+    /** Adds duplicates to the counts of their rows. A failure is not retried, because its commit may have succeeded. */
     void count(Collection<String> messageIds) {
         try {
             for (List<String> batch : Iterables.partition(messageIds, MessageStore.MAX_BATCH)) {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * What the intakes of a node work with.
+ * The collaborators that all intakes of a node share.
  *
  * @param patience how long messages are held while the database is unavailable, before they are nacked
  */

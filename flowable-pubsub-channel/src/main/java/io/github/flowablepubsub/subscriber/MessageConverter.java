@@ -25,19 +25,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the keys of Pub/Sub's messages and makes rows of them. A message that can't be read is kept raw. */
+/**
+ * Converts Pub/Sub messages to inbox rows, and reads their keys. A message that cannot be read is kept as raw bytes.
+ */
 final class MessageConverter {
 
     private static final Logger log = LoggerFactory.getLogger(MessageConverter.class);
 
     private static final int MAX_TRIES = 3;
 
-    /** Memory may be short because of other work. The pauses add up to five seconds. */
+    /**
+     * The maximum number of tries after an {@link OutOfMemoryError}, which other work may have caused. The delays
+     * between them add up to five seconds.
+     */
     private static final int MAX_TRIES_OUT_OF_MEMORY = 10;
 
     private static final Duration PAUSE = Duration.ofMillis(110);
 
-    /** Begins the attributes that Pub/Sub adds to what it moves to a dead-letter topic. */
+    /** The prefix of the attributes that Pub/Sub adds to a message that it moves to a dead-letter topic. */
     private static final String DEAD_LETTER_SOURCE = "CloudPubSubDeadLetterSource";
 
     private static final int MAX_ERROR = 2000;
@@ -49,9 +54,9 @@ final class MessageConverter {
     }
 
     /**
-     * Makes a row of a message.
+     * Converts a message to a row.
      *
-     * @throws RuntimeException when the database does not answer: nothing is known about the message then
+     * @throws RuntimeException if the database is unavailable, which says nothing about the message itself
      */
     NewMessage convert(RegisteredChannel channel, Received received) {
         for (int tries = 1; ; tries++) {
@@ -61,12 +66,14 @@ final class MessageConverter {
                 if (tries < MAX_TRIES_OUT_OF_MEMORY && Causes.include(e, OutOfMemoryError.class)) {
                     Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(tries));
                 } else if (tries < MAX_TRIES && DatabaseFailures.isDatabasesFault(e)) {
-                    store.probe(); // it may be another database, which the app's filter or deserializer asks
+                    // Throws if the inbox's database is unavailable. Otherwise the failure may come from another
+                    // database, which the application's filter or deserializer queries.
+                    store.probe();
                 } else {
                     return unread(channel, received, e);
                 }
             } finally {
-                var unused = Thread.interrupted(); // the app's filter or deserializer may have set it
+                var unused = Thread.interrupted(); // a filter or deserializer may have set the interrupt flag
             }
         }
     }
@@ -82,7 +89,10 @@ final class MessageConverter {
         return row(channel, incoming, read, content, null);
     }
 
-    /** A stored message gets its keys before it is delivered. One that is delivered directly cannot do without, and is nacked. */
+    /**
+     * Builds the row of a message whose keys could not be read. With {@code afterStore} it is stored raw, and rekeyed
+     * before its delivery. With {@code afterCorrelation} the row carries a failure, so that the message is nacked.
+     */
     private NewMessage unread(RegisteredChannel channel, Received received, Throwable failure) {
         String names = Causes.names(failure);
         if (isDirect(channel)) {
@@ -117,13 +127,13 @@ final class MessageConverter {
                 message.getAttributesMap(),
                 message.getMessageId(),
                 orderingKey.isEmpty() ? null : Texts.storable(orderingKey, 1024),
-                // As exact as databases keep it: by its id and this time a message is recognised when it comes again.
+                // Truncate to the databases' precision: a redelivery is recognised by its id and this time.
                 Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
                         .truncatedTo(ChronoUnit.MICROS)
                         .atOffset(ZoneOffset.UTC));
     }
 
-    /** Makes a row with the body as bytes, and with no keys but those of attributes: every database takes it. */
+    /** Builds a row that every database accepts: the body as bytes, and only the keys that come from attributes. */
     NewMessage raw(RegisteredChannel channel, Received received) {
         Incoming incoming = incoming(received.message());
         KeyReader.Result unread =
@@ -154,7 +164,9 @@ final class MessageConverter {
                 note);
     }
 
-    /** Why a message is parked as it arrives; null when it is not. */
+    /**
+     * Returns the error text for a message that {@code policy.parking.onArrival} parks, or null if it is not parked.
+     */
     private static @Nullable String onArrival(
             RegisteredChannel channel, MessageKeys keys, Map<String, String> attributes) {
         if (!channel.config().policy(keys.eventKey()).parking().onArrival()) {

@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of messages that come in: the two ways of {@code policy.ack}. Each is acked or nacked once, and counted. Thread
- * safe.
+ * Handles received messages, with one subclass for each mode of {@code policy.ack}. Each message is acked or nacked
+ * once, and counted. Thread safe.
  */
 abstract class MessageIntake {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
 
-    /** Between two tries while the database is away. */
+    /** The delay between two tries while the database is unavailable. */
     static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** A message as it came, and as its row will have it. */
+    /** A received message and the inbox row that it was converted to. */
     record Item(Received received, NewMessage row) {}
 
     final ChannelId channel;
@@ -45,20 +45,26 @@ abstract class MessageIntake {
         this.duplicateCounter = new DuplicateCounter(channel, context.store(), context.scheduler());
     }
 
-    /** Takes a message over from the client's thread. */
+    /**
+     * Accepts a message on the subscriber's callback thread. The intake is then responsible for acking or nacking it.
+     */
     abstract void add(Received received);
 
     /**
-     * Takes messages, from now on from a new subscriber.
+     * Prepares the intake for the messages of a new subscriber.
      *
-     * @param restartSubscriber stops that one, and starts another when the database answers; called before messages are given back
+     * @param restartSubscriber stops that subscriber, and has another started once the database is available; the
+     *     intake calls it before it nacks all outstanding messages
      */
     abstract void resume(Runnable restartSubscriber);
 
-    /** Finishes what it has in hand, up to the timeout, and gives the rest back. */
+    /** Stops the intake. Outstanding messages are finished within the timeout, or nacked. */
     abstract void stop(long timeoutMillis);
 
-    /** Makes rows of messages, with the event definitions that are deployed now; null when the database does not answer. */
+    /**
+     * Converts messages to rows with the currently deployed event definitions. Returns null if that fails, as when the
+     * database is unavailable.
+     */
     final @Nullable List<Item> read(RegisteredChannel current, List<Received> messages) {
         try {
             context.reader().refresh();
@@ -71,7 +77,7 @@ abstract class MessageIntake {
         }
     }
 
-    /** Counts and reports what was committed and acked. */
+    /** Counts and reports messages that were committed and acked. */
     final void committed(MessageStore.Deduplicated result) {
         count(result.fresh().size(), result.duplicateIds().size());
         for (String conflict : result.ignoredConflicts()) {
@@ -116,14 +122,17 @@ abstract class MessageIntake {
         context.events().measure(m -> m.received(channel, newMessages + duplicateMessages, duplicateMessages));
     }
 
-    /** Nacks those that are not answered yet, and keeps later messages of their ordering keys from overtaking them. */
+    /**
+     * Nacks the messages that are not acked or nacked yet, and keeps later messages of their ordering keys from
+     * overtaking them.
+     */
     final void nackInOrder(List<Received> messages) {
         messages.stream().filter(received -> !received.answered().get()).forEach(received -> received.nackedKeys()
                 .add(received.message()));
         nackUnanswered(messages);
     }
 
-    /** Gives those back that are neither acked nor nacked yet. */
+    /** Nacks the messages that are not acked or nacked yet, and counts them. */
     final void nackUnanswered(List<Received> messages) {
         int count = (int) messages.stream().filter(Received::nack).count();
         if (count > 0) {

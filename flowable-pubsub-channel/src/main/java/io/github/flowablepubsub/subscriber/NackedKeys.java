@@ -7,14 +7,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The ordering keys of which a message of one stream was nacked. The stream may already hold later messages of such a key. Each is
- * nacked once, because it must not overtake; Pub/Sub then redelivers all of them in order. Thread safe.
+ * Tracks the ordering keys that have a nacked message on one stream. The stream may already hold later messages of such
+ * a key. Each of those is nacked once, so that it cannot overtake; Pub/Sub then redelivers all of them in order. Thread
+ * safe.
  */
 final class NackedKeys {
 
     private static final int MAX_KEYS = 10_000;
 
-    /** The ids of the nacked messages by ordering key, until one of them comes again. */
+    /** The ids of the nacked messages by ordering key, kept until one of them is redelivered. */
     private final Map<String, Set<String>> nacked = CacheBuilder.newBuilder()
             .maximumSize(MAX_KEYS)
             .<String, Set<String>>build()
@@ -27,7 +28,10 @@ final class NackedKeys {
         }
     }
 
-    /** Returns whether the message follows a nacked one. Ask once for each message, in the order of receipt. */
+    /**
+     * Returns whether the message follows a nacked one of its ordering key. Call it once for each message, in the order
+     * of receipt.
+     */
     boolean isSuccessor(PubsubMessage message) {
         Set<String> before = nacked.get(message.getOrderingKey());
         boolean redelivered = before != null && before.contains(message.getMessageId());

@@ -6,11 +6,11 @@ import io.github.flowablepubsub.connection.SubscriberFactory;
 import java.time.Duration;
 
 /**
- * How the consumers of a node pull from Pub/Sub.
+ * The collaborators and settings with which the consumers of a node pull from Pub/Sub.
  *
  * @param stopTimeout how long a stop waits for the intake, and then for the client library
  * @param maxSilence the time after which a stream without messages is replaced; zero for never
- * @param deliveryThreads threads for each stream with {@code policy.ack: afterCorrelation}
+ * @param deliveryThreads the number of threads for each stream with {@code policy.ack: afterCorrelation}
  */
 @Internal
 public record PullContext(

@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client library's subscribers for one subscription, from their start until their last message is answered. A consumer starts a new session after each
- * pause or failure. Thread safe.
+ * The client library's subscribers for one subscription, from their start until their last message is acked or nacked.
+ * A consumer starts a new session after each pause or failure. Thread safe.
  */
 final class PullSession {
 
     final PubSubConnection connection;
     final PullStreams streams;
 
-    /** Messages that were handed to the intake and are not answered yet. */
+    /** The number of messages that this session has received and that are not acked or nacked yet. */
     final AtomicInteger outstanding = new AtomicInteger();
 
     private final List<SubscriberFactory.Built> clients;
@@ -41,7 +41,7 @@ final class PullSession {
         clients.forEach(client -> client.subscriber().startAsync());
     }
 
-    /** Returns why a subscriber has ended for good; null while all run. */
+    /** Returns why a subscriber has failed permanently, or null if none has. */
     @Nullable
     Throwable failure() {
         return clients.stream()
@@ -52,18 +52,24 @@ final class PullSession {
                 .orElse(null);
     }
 
-    /** Makes later subscribers use a new connection, because this one is dead. */
+    /** Makes later subscribers use a new gRPC connection. Call it when this session's connection is dead. */
     void retireConnection() {
         clients.forEach(client -> client.retireConnection().run());
     }
 
-    /** Stops pulling. The subscriber keeps extending the leases of its messages, so that they lose no delivery attempt. */
+    /**
+     * Stops pulling. The subscribers keep extending the leases of outstanding messages, so that those lose no delivery
+     * attempt.
+     */
     void drain() {
         clients.forEach(client -> client.refuseStreams().run());
         streams.finish();
     }
 
-    /** Call a moment after {@link #drain}, and from then on. Stops the subscriber and returns true when it holds no more messages. */
+    /**
+     * Cancels the remaining streams, and stops the subscribers if no message is outstanding. Returns whether it stopped
+     * them. Call it periodically, starting a moment after {@link #drain}.
+     */
     boolean stopIfDrained() {
         streams.cancel("the channel is paused");
         boolean drained = outstanding.get() == 0;
@@ -73,7 +79,10 @@ final class PullSession {
         return drained;
     }
 
-    /** Stops the subscriber, and has its remaining messages nacked: they must not overtake those that were nacked before. */
+    /**
+     * Stops the subscribers, and has their remaining messages nacked, because those must not overtake messages that
+     * were nacked before.
+     */
     void abandon() {
         abandoned = true;
         stop();
@@ -87,7 +96,10 @@ final class PullSession {
         clients.forEach(client -> client.subscriber().stopAsync());
     }
 
-    /** Waits until the subscribers have ended, at most until this {@code System.nanoTime()}. */
+    /**
+     * Waits until the subscribers have terminated, at most until the deadline, which is a {@code System.nanoTime()}
+     * value.
+     */
     void awaitStopped(long deadline) throws TimeoutException {
         for (SubscriberFactory.Built client : clients) {
             client.subscriber().awaitTerminated(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);

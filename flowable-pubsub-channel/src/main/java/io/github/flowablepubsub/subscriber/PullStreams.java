@@ -20,15 +20,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the streams on which a subscriber of the client library pulls. The library opens a new one whenever one ends, and says
- * nothing of it; only here can be seen whether Pub/Sub serves them. Thread safe.
+ * Monitors the StreamingPull streams of a session. The client library silently reopens a stream that ends, so only an
+ * interceptor can see whether Pub/Sub serves them. Thread safe.
  */
 final class PullStreams implements ClientInterceptor {
 
-    /** The service answers a new stream at once. Old emulators don't: one that they have not refused by then is fine, if they answer a probe. */
+    /**
+     * The time after which a stream without a response counts as served, if the server answers a probe. Pub/Sub
+     * responds to a new stream at once, but old emulators do not.
+     */
     private static final Duration ACCEPTED_AFTER = Duration.ofSeconds(5);
 
-    /** The library waits up to 10 seconds before it opens a new stream: what is over by then is no trouble. */
+    /**
+     * How long streams may be unserved before that is reported. The client library waits up to 10 seconds before it
+     * reopens a stream.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Set<Status.Code> REFUSALS = Set.of(
@@ -61,7 +67,9 @@ final class PullStreams implements ClientInterceptor {
         return new Stream<>(call, next, options);
     }
 
-    /** Probes a silent connection; returns what is wrong if it has turned out to be dead. */
+    /**
+     * Probes the connection if it is silent. Returns an error text if an earlier probe found it dead, otherwise null.
+     */
     @Nullable
     String probe() {
         if (probe.isDead()) {
@@ -72,7 +80,7 @@ final class PullStreams implements ClientInterceptor {
         return null;
     }
 
-    /** Whether Pub/Sub serves one of them. */
+    /** Returns whether Pub/Sub serves at least one open stream, and if so records the time. */
     boolean areServed() {
         if (open.stream().noneMatch(Stream::isServed)) {
             return false;
@@ -82,12 +90,12 @@ final class PullStreams implements ClientInterceptor {
         return true;
     }
 
-    /** When {@link #areServed} was last true; at first, when the subscriber started. */
+    /** Returns when a stream was last seen to be served; initially, when the session was created. */
     Instant lastServed() {
         return lastServed;
     }
 
-    /** Why they are not served, with what to do; null when that may be over in a moment. */
+    /** Returns why no stream is served, with advice, or null while the problem may still be transient. */
     @Nullable
     String trouble() {
         Status end = lastEnd;
@@ -101,12 +109,12 @@ final class PullStreams implements ClientInterceptor {
         return text(end) + " (" + endpoint + "); " + Advice.forPull(end);
     }
 
-    /** Whether a stream has ended with NOT_FOUND since the last call. */
+    /** Returns whether a stream has ended with {@code NOT_FOUND} since the last call. */
     boolean takeNotFound() {
         return notFound.getAndSet(false);
     }
 
-    /** Whether the server has answered a keep-alive ping. */
+    /** Returns whether the server has answered a keep-alive ping. */
     boolean answersPings() {
         return answersPings;
     }
@@ -117,7 +125,10 @@ final class PullStreams implements ClientInterceptor {
                 + (status.getCause() == null ? "" : ": " + Causes.root(status.getCause()));
     }
 
-    /** Ends streams that have brought no message for so long, for they may be dead without saying so; new ones follow. */
+    /**
+     * Cancels streams that have received no message within the limit, because they may have stalled without an error.
+     * The client library opens new ones.
+     */
     void renewSilent(Duration limit, Runnable beforeEach) {
         Instant since = Instant.now().minus(limit);
         open.stream().filter(stream -> stream.lastMessage.isBefore(since)).forEach(stream -> {
@@ -127,8 +138,8 @@ final class PullStreams implements ClientInterceptor {
     }
 
     /**
-     * Asks Pub/Sub to end the open streams. Unlike a cancellation, that loses no message that is already on its way. The client library
-     * opens new streams at once, unless they are refused.
+     * Half-closes the open streams, so that Pub/Sub ends them. Unlike a cancellation, this loses no message that is in
+     * transit. The client library opens new streams at once, unless they are refused.
      */
     void finish() {
         open.forEach(Stream::finish);
@@ -165,7 +176,7 @@ final class PullStreams implements ClientInterceptor {
 
         @Override
         public synchronized void sendMessage(Q request) {
-            if (!closing) { // the client library does not know of the end yet, and may still ping
+            if (!closing) { // the client library does not know of the close yet, and may still ping
                 requested = true;
                 super.sendMessage(request);
             }
@@ -224,8 +235,9 @@ final class PullStreams implements ClientInterceptor {
             }
 
             /**
-             * A missing subscription or permission would end the subscriber for good, with a stack trace. It may come back: as
-             * any other end it leads to a new stream, after a pause.
+             * Passes every failure on as {@code ABORTED}, so that the client library reopens the stream after a
+             * backoff. A missing subscription or permission may be temporary, but would otherwise fail the subscriber
+             * permanently, with a stack trace.
              */
             @Override
             public void onClose(Status status, Metadata trailers) {

@@ -6,12 +6,12 @@ import io.github.flowablepubsub.pipeline.KeyReader;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A message with the way to answer it. Only the first answer counts.
+ * A received message and the means to ack or nack it. Only the first ack or nack takes effect.
  *
- * @param onAnswer runs when it is acked or nacked
- * @param keys keeps the filter's verdict while storing is retried
- * @param session the session that brought it
- * @param nackedKeys those of the stream that brought it
+ * @param onAnswer runs when the message is acked or nacked
+ * @param keys reads the message's keys, and keeps the filter's verdict while storing is retried
+ * @param session the session that received the message
+ * @param nackedKeys the nacked ordering keys of the stream that received the message
  */
 record Received(
         PubsubMessage message,
@@ -29,7 +29,7 @@ record Received(
         }
     }
 
-    /** Gives it back to Pub/Sub; returns whether it was not answered yet. */
+    /** Nacks the message. Returns false, and does nothing, if it was already acked or nacked. */
     boolean nack() {
         boolean first = answered.compareAndSet(false, true);
         if (first) {
@@ -43,7 +43,9 @@ record Received(
         return message.getSerializedSize();
     }
 
-    /** Returns whether an earlier message of its ordering key was nacked. Ask once, in the order of receipt. */
+    /**
+     * Returns whether an earlier message of the same ordering key was nacked. Call it once, in the order of receipt.
+     */
     boolean followsNacked() {
         return nackedKeys.isSuccessor(message);
     }

@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells a stream that was stalled from one that was idle: its replacement brings a message that had been there before. Thread safe. */
+/**
+ * Distinguishes a stalled stream from an idle one: a silent stream had stalled if its replacement receives a message
+ * that was published before the renewal. Thread safe.
+ */
 final class StallDetector {
 
     private static final Logger log = LoggerFactory.getLogger(ChannelConsumer.class);
 
-    /** A message that comes later than this after the renewal says nothing about the old stream. */
+    /** How soon after a stream's renewal a message must arrive to count as evidence that the old stream had stalled. */
     private static final Duration PROMPT = Duration.ofMinutes(1);
 
     private final ChannelId channel;

@@ -32,23 +32,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code policy.ack: afterStore}: stores messages, acks them when they are committed, and has the relay deliver them.
+ * The intake for {@code policy.ack: afterStore}. It stores messages, acks them after the commit, and offers their lanes
+ * to the relay.
  *
- * <p>One thread does so for each subscription, as long as messages come. It stores what has come in meanwhile in one transaction: a single message at once, a
- * burst in few. One bad message never harms its neighbours: a batch that fails is split until the bad one stands alone. While
- * the database is away, messages wait here; the client's flow control bounds how many. After a while they are given back.
+ * <p>Each subscription has one thread while messages arrive. It stores everything that is queued in one transaction, so
+ * a single message is stored at once and a burst in few batches. A batch that fails is split until the bad message is
+ * isolated. While the database is unavailable, messages wait here, bounded by flow control, and are nacked after a
+ * timeout.
  */
 final class StoreThenAck extends MessageIntake {
 
     private static final Logger log = LoggerFactory.getLogger(StoreThenAck.class);
 
-    /** Well below what a server takes in one statement by default (MariaDB: 16 MB). */
+    /** The maximum size of a batch, well below what a database accepts in one statement by default (MariaDB: 16 MB). */
     private static final int MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
-    /** The smallest packet that servers are set to take in practice is 1 MB, and drivers may double each byte. */
+    /**
+     * The batch size from which a broken connection may mean that the statement was too large. The smallest packet
+     * limit in practice is 1 MB, and drivers may double each byte.
+     */
     private static final int LARGE = 512 * 1024;
 
-    /** How often a batch is tried while another node stores one of its messages at the same moment. */
+    /** The maximum number of tries for a batch that collides with another node storing one of its messages. */
     private static final int MAX_COLLISIONS = 3;
 
     private static final int MAX_NAMED = 20;
@@ -59,15 +64,21 @@ final class StoreThenAck extends MessageIntake {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean stopping;
 
-    /** Messages are given back, not stored: later ones of a key must not overtake those that were given back before. */
+    /**
+     * Whether incoming messages are nacked instead of stored, so that they cannot overtake nacked messages of their
+     * key.
+     */
     private volatile boolean givingBack;
 
     private volatile Runnable restartSubscriber = () -> {};
 
-    /** Ids and bytes of messages that the inbox can't take, since the last log line about them. */
+    /** The ids and sizes of messages that the inbox could not store since they were last logged. */
     private final Map<String, Integer> unstorable = new LinkedHashMap<>();
 
-    /** Lanes of this batch in which the application's hook has refused a message. Later ones must not overtake it. */
+    /**
+     * The lanes for which the application's {@code StoreHook} has failed in the current batch. Their later messages
+     * must not overtake the failed one.
+     */
     private final Set<Lane> refusedByHook = new HashSet<>();
 
     private final LogLimit<ChannelId> unstorableLines = LogLimit.perMinute(1);
@@ -119,12 +130,12 @@ final class StoreThenAck extends MessageIntake {
         givingBack = stopping;
     }
 
-    /** Stores what is there, nacks what is left after the timeout. */
+    /** Stores the queued messages, and nacks those that are left after the timeout. */
     @Override
     void stop(long timeoutMillis) {
         stopping = true;
         try {
-            schedule(); // waits a moment for what the client still hands over
+            schedule(); // its poll waits briefly for messages that the client library still hands over
             thread.shutdown();
             if (!thread.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
                 givingBack = true;
@@ -178,7 +189,10 @@ final class StoreThenAck extends MessageIntake {
         return storable;
     }
 
-    /** Waits a moment for a message, and takes those that have come in meanwhile. */
+    /**
+     * Waits briefly for a message, and returns it with those queued behind it, up to the batch limits. Returns an empty
+     * list if none arrives.
+     */
     private List<Received> nextBatch() {
         List<Received> batch = new ArrayList<>();
         try {
@@ -194,12 +208,15 @@ final class StoreThenAck extends MessageIntake {
                 next = fits ? incoming.poll() : null;
             }
         } catch (InterruptedException e) {
-            // only a stop interrupts, and it is seen by its flag
+            // Only stop() interrupts this thread, and it also sets flags that the callers check.
         }
         return batch;
     }
 
-    /** Tries until the database answers. After a while everything in hand is given back. */
+    /**
+     * Stores a batch, and retries while the database is unavailable. After the timeout, or on a stop, it nacks all
+     * outstanding messages and restarts the subscriber.
+     */
     private void storeWithPatience(List<Received> batch) {
         long deadline = System.nanoTime() + context.patience().toNanos();
         List<Received> left = batch;
@@ -207,7 +224,7 @@ final class StoreThenAck extends MessageIntake {
         while (!left.isEmpty()) {
             RegisteredChannel current = context.channels().find(channel).orElse(null);
             if (current == null || storeWithinMemory(current, left)) {
-                return; // all answered, or undeployed meanwhile: Pub/Sub keeps them
+                return; // the batch is done or the channel is undeployed; the caller nacks what is left
             }
             left = batch.stream().filter(received -> !received.answered().get()).toList();
             if (stopping || System.nanoTime() > deadline) {
@@ -227,7 +244,7 @@ final class StoreThenAck extends MessageIntake {
 
     private boolean storeWithinMemory(RegisteredChannel current, List<Received> messages) {
         long bytes = messages.stream().mapToLong(Received::size).sum();
-        // Bodies are inflated one after the other.
+        // Bodies are inflated one at a time, so only the largest inflated size counts.
         long inflated = messages.stream()
                 .mapToLong(received -> current.inflatedSize(received.message().getData()))
                 .max()
@@ -235,7 +252,7 @@ final class StoreThenAck extends MessageIntake {
         return context.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
     }
 
-    /** Reads the keys of these messages, and stores and answers them in their order. Returns false when the database is away. */
+    /** Converts messages to rows, then stores and acks them in order. Returns false if the database is unavailable. */
     private boolean store(RegisteredChannel current, List<Received> messages) {
         long start = System.nanoTime();
         List<Item> items = read(current, messages);
@@ -248,17 +265,17 @@ final class StoreThenAck extends MessageIntake {
     }
 
     /**
-     * Stores all in one transaction, or splits them until the bad message stands alone.
+     * Stores the items in one transaction. If that fails, it splits them until the bad message is isolated.
      *
-     * @param finalTry a message that stands alone is given back if it can't be stored now
-     * @return false when the database is away
+     * @param finalTry whether a single message is nacked if it cannot be stored now
+     * @return false if the database is unavailable
      */
     private boolean storeOrSplit(RegisteredChannel current, List<Item> all, boolean finalTry) {
         List<Item> items = all.stream()
                 .filter(item -> !refusedByHook.contains(item.row().lane()))
                 .toList();
         if (items.isEmpty()) {
-            return true; // what is left unanswered is nacked with the batch
+            return true; // the skipped messages are nacked at the end of the batch
         }
         try {
             commitAndAck(current, items);
@@ -288,7 +305,10 @@ final class StoreThenAck extends MessageIntake {
         }
     }
 
-    /** Whether the database is away. A statement that is too large fails in the same way, so a probe tells them apart. */
+    /**
+     * Returns whether a failure means that the database is unavailable. A statement that is too large also breaks the
+     * connection, so a probe distinguishes the two.
+     */
     private boolean isAway(Throwable failure, List<Item> items) {
         if (HookFailedException.isCauseOf(failure)) {
             return DatabaseFailures.kind(failure) != FailureKind.PROCESS
@@ -299,7 +319,9 @@ final class StoreThenAck extends MessageIntake {
         return tooLarge ? context.store().isAway() : DatabaseFailures.isDatabasesFault(failure);
     }
 
-    /** The message as raw bytes without keys, or unchanged if the connection broke. */
+    /**
+     * Returns the item for a message's last try: raw bytes without keys, or the unchanged item if the connection broke.
+     */
     private Item forFinalTry(RegisteredChannel current, Item item, Throwable failure) {
         if (DatabaseFailures.breaksConnection(failure)) {
             return item;
@@ -313,8 +335,8 @@ final class StoreThenAck extends MessageIntake {
     }
 
     /**
-     * Gives back a message that the inbox can't take; later ones of its key are stored all the same. Pub/Sub may deliver it again
-     * at once, again and again, so one log line a minute names all of them.
+     * Nacks a message that the inbox cannot store; later messages of its key are still stored. Pub/Sub may redeliver it
+     * in a tight loop, so such messages share one log line a minute.
      */
     private void giveBackUnstorable(Received received, Throwable failure) {
         nackUnanswered(List.of(received));
@@ -333,7 +355,10 @@ final class StoreThenAck extends MessageIntake {
         }
     }
 
-    /** Once a minute: without a retry policy the message comes back at once. */
+    /**
+     * Logs a {@code StoreHook} failure at most once a minute, because without a retry policy Pub/Sub redelivers the
+     * message at once.
+     */
     private void reportHookFailure(Item item, Throwable failure) {
         log.debug("Failure of the StoreHook", failure);
         if (hookLines.allows(channel)) {

@@ -18,18 +18,28 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits at the source what Pub/Sub sends for one subscription, through the first request of each stream. The node must read whatever is
- * sent: nobody extends the lease of an unread message, and each expiry counts as a delivery attempt. Thread safe.
+ * Sets the server-side flow control of one subscription, in the first request of each stream. The limit must apply at
+ * the server, because the lease of a message that is sent but not read is never extended, and each expiry counts as a
+ * delivery attempt. Thread safe.
  */
 final class StreamFlowControl implements ClientInterceptor {
 
-    /** Pub/Sub sends while a stream is below its limit, so each stream may exceed it by one message. */
+    /**
+     * The size of Pub/Sub's largest message. Pub/Sub sends while a stream is below its limit, so a stream may exceed
+     * the limit by this much.
+     */
     private static final long LARGEST_MESSAGE = 10 * 1024 * 1024;
 
-    /** Messages that fill less than this part of the limit do not reduce it for a new stream, which spares renewals. */
+    /**
+     * Outstanding messages below the limit divided by this number do not reduce a new stream's limit, which avoids
+     * needless renewals.
+     */
     private static final int NEGLIGIBLE = 10;
 
-    /** Each stream that reconnects while the limit is used up may bring one more message. */
+    /**
+     * The headroom in the client library's message limit. Each stream that reconnects while the limit is used up may
+     * receive one more message.
+     */
     private static final int SPARE_MESSAGES = 10;
 
     private record Limit(long messages, long bytes) {
@@ -50,8 +60,8 @@ final class StreamFlowControl implements ClientInterceptor {
     }
 
     /**
-     * Returns the limits of one stream for the client library, which stops reading above them. They leave room for all that the stream may
-     * bring, and matter only if a server ignores the limits of the first request.
+     * Returns the client library's flow control for one stream, above which it stops reading. It leaves room for all
+     * that the stream may receive, and matters only if the server ignores the limits of the first request.
      */
     FlowControlSettings clientLimits() {
         int streams = settings.parallelPullCount();
@@ -63,8 +73,9 @@ final class StreamFlowControl implements ClientInterceptor {
     }
 
     /**
-     * Returns whether the streams should be replaced, because a stream's limit cannot be changed. That is so after a channel was deployed
-     * or removed, and after the messages that reduced the limit were answered.
+     * Returns whether the streams should be replaced because their limit, which cannot be changed, is outdated. That
+     * happens after a channel was deployed or removed, and after the outstanding messages that reduced the limit were
+     * acked or nacked.
      */
     synchronized boolean isOutdated() {
         Limit now = limitOfNewStream();
@@ -72,7 +83,10 @@ final class StreamFlowControl implements ClientInterceptor {
                 .anyMatch(limit -> now.isAtLeastTwice(limit) || (heldMessages == 0 && !now.equals(limit)));
     }
 
-    /** A stream that replaces another starts its count anew, so what the node still holds is subtracted. */
+    /**
+     * Returns the limit for a stream that opens now. Pub/Sub counts from zero on a new stream, so the messages that are
+     * still outstanding are subtracted.
+     */
     private synchronized Limit limitOfNewStream() {
         long bytes = Math.min(settings.maxOutstandingBytes().bytes(), capacity.outstandingBytesPerSubscription());
         return new Limit(perStream(settings.maxOutstandingMessages(), heldMessages), perStream(bytes, heldBytes));
@@ -80,7 +94,7 @@ final class StreamFlowControl implements ClientInterceptor {
 
     private long perStream(long limit, long held) {
         long free = held < limit / NEGLIGIBLE ? limit : limit - held;
-        return Math.max(1, free / settings.parallelPullCount()); // Pub/Sub takes 0 for no limit
+        return Math.max(1, free / settings.parallelPullCount()); // Pub/Sub treats 0 as unlimited
     }
 
     private synchronized void received(StreamingPullResponse response) {
@@ -94,7 +108,10 @@ final class StreamFlowControl implements ClientInterceptor {
         heldBytes = Math.max(0, heldBytes - bytes);
     }
 
-    /** Call when no message is outstanding: the client library drops some, such as duplicates, without handing them over. */
+    /**
+     * Resets the count of outstanding messages, which drifts because the client library drops some, such as duplicates,
+     * without passing them on. Call it when no message is outstanding.
+     */
     synchronized void reset() {
         heldMessages = 0;
         heldBytes = 0;

@@ -28,20 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a channel with the settings of its subscription. Each finding says what does not fit, and how to fix it. Consuming does not
- * depend on it. Thread safe.
+ * Compares a channel with the settings of its subscription. Each finding describes a mismatch and how to fix it.
+ * Consumption does not depend on this check. Thread safe.
  */
 final class SubscriptionCheck {
 
     private static final Logger log = LoggerFactory.getLogger(SubscriptionCheck.class);
 
-    /** Pub/Sub's own default: shorter ones were set by somebody. */
+    /** Pub/Sub's default expiration period for an inactive subscription. Only a shorter one is reported. */
     private static final Duration EXPIRATION = Duration.ofDays(31);
 
     private static final String PUBSUB = "@gcp-sa-pubsub.iam.gserviceaccount.com";
 
     private static final Duration INTERVAL = Duration.ofMinutes(10);
-    /** After a check that failed, or found that nothing can arrive. */
+    /** The delay until the next check, after one that failed or found that no message can arrive. */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
     private final String name;
@@ -60,13 +60,13 @@ final class SubscriptionCheck {
         return Instant.now().isAfter(next);
     }
 
-    /** Why no new message can ever arrive, though pulling may succeed. */
+    /** Returns why no new message can ever arrive, even if pulling succeeds; null if no such problem is known. */
     @Nullable
     String fatalFinding() {
         return fatalFinding;
     }
 
-    /** Reads the settings on a thread of its own, and logs new findings. */
+    /** Reads the subscription's settings on a new thread, and logs new findings. */
     void start(RegisteredChannel channel) {
         next = Instant.now().plus(INTERVAL);
         Threads.named("pubsub-check-" + channel.id().key())
@@ -90,7 +90,7 @@ final class SubscriptionCheck {
             fatalFinding = null;
             findings = List.of(finding);
         } catch (IOException | RuntimeException | Error e) {
-            // The consumer fails in the same way, and logs it.
+            // DEBUG is enough: the consumer hits the same failure, and logs it.
             log.debug("Can't read the settings of subscription {} (channel {})", name, channel.id(), e);
             next = Instant.now().plus(RETRY);
             if (findings.isEmpty()) {
@@ -189,7 +189,10 @@ final class SubscriptionCheck {
         return findings;
     }
 
-    /** Pub/Sub itself needs two roles to move a message to the dead-letter topic; without them it goes on delivering it. */
+    /**
+     * Returns a finding for each of the two IAM roles that Pub/Sub's service agent needs for dead-lettering and lacks.
+     * Without them, Pub/Sub keeps redelivering the message.
+     */
     private List<String> missingRoles(
             Subscription subscription, SubscriptionAdminClient client, PubSubConnection connection) throws IOException {
         String topic = subscription.getDeadLetterPolicy().getDeadLetterTopic();
@@ -208,7 +211,7 @@ final class SubscriptionCheck {
                                 + "roles/pubsub.subscriber");
             }
         } catch (PermissionDeniedException e) {
-            // No finding: an app with the recommended roles may not read IAM policies.
+            // Not a finding: the roles recommended for the application do not allow reading IAM policies.
             if (uncheckedRoles.allows(name)) {
                 log.info(
                         "The dead-letter permissions of subscription {} are not checked: that needs roles/iam.securityReviewer",

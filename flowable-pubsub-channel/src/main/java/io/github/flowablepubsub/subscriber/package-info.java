@@ -1,9 +1,9 @@
 /**
- * From Pub/Sub into the inbox: receive, store, commit, ack. In this order, whatever happens. With {@code policy.ack:
- * afterCorrelation} the store is left to whoever correlates, and the ack waits for that.
+ * Receives messages from Pub/Sub, stores them in the inbox, and acks them only after the commit. With
+ * {@code policy.ack: afterCorrelation}, the delivery stores the message, and the ack waits for its commit.
  *
- * <p>Comes in: messages of the client library. Goes out: stored rows, acks and nacks, lanes that have something new. Must
- * not know: processes, correlation, retries.
+ * <p>The inputs are the client library's messages. The outputs are stored rows, acks, nacks, and the lanes that have
+ * new rows. This package must not know about processes, correlation or delivery retries.
  */
 @NullMarked
 package io.github.flowablepubsub.subscriber;

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the cause chain of a failure. Flowable, MyBatis and Spring each wrap what went wrong. */
+/** Walks the cause chain of a failure, because Flowable, MyBatis and Spring each wrap the original exception. */
 @Internal
 public final class Causes {
 
-    /** Foreign exceptions may form a cycle, or a chain that never ends. */
+    /** Bounds the length of a cause chain, because third-party exceptions may form a cycle or an endless chain. */
     private static final int MAX_LINKS = 100;
 
     private static final int MAX_NAMES = 10;
 
     private Causes() {}
 
-    /** Returns a failure and its causes, outermost first, with the further exceptions of a statement batch. */
+    /** Returns a failure and its causes, outermost first, including the next exceptions of an {@link SQLException}. */
     public static List<Throwable> chain(Throwable failure) {
         List<Throwable> links = new ArrayList<>();
         follow(failure, links);

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a recurring event from flooding the log. The caller logs what it does not allow at DEBUG, or not at all. Thread safe. */
+/**
+ * Rate-limits log lines by key, so that a recurring event cannot flood the log. The caller logs suppressed events at
+ * DEBUG, or not at all. Thread safe.
+ */
 @Internal
 public final class LogLimit<K> {
 
@@ -28,17 +31,17 @@ public final class LogLimit<K> {
         this.period = period;
     }
 
-    /** Allows one line for each key. The keys are kept, so they must be few. */
+    /** Returns a limit of one line for each key. Keys are retained, so there must be few. */
     public static <K> LogLimit<K> once() {
         return new LogLimit<>(1, null);
     }
 
-    /** Allows so many lines a minute for each key. */
+    /** Returns a limit of the given number of lines per minute for each key. */
     public static <K> LogLimit<K> perMinute(int lines) {
         return new LogLimit<>(lines, MINUTE);
     }
 
-    /** Counts an event, and returns whether it gets a line of its own. */
+    /** Counts an event, and returns whether it may be logged. */
     public synchronized boolean allows(K key) {
         Window window = windows.computeIfAbsent(key, any -> new Window());
         if (period != null && System.nanoTime() - window.start >= period.toNanos()) {
@@ -53,7 +56,7 @@ public final class LogLimit<K> {
         return false;
     }
 
-    /** Starts over for all keys, and returns how many events of each had no line, for a summary. */
+    /** Resets all keys, and returns how many events of each were suppressed, for a summary. */
     public synchronized Map<K, Integer> reset() {
         Map<K, Integer> suppressed = new HashMap<>();
         windows.forEach((key, window) -> {

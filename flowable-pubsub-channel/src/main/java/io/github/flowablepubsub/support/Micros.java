@@ -3,7 +3,7 @@ package io.github.flowablepubsub.support;
 import io.github.flowablepubsub.Internal;
 import java.time.OffsetDateTime;
 
-/** Converts times to microseconds since 1970, the form in which statements exchange them. */
+/** Converts times to microseconds since 1970, the form in which SQL statements exchange them. */
 @Internal
 public final class Micros {
 

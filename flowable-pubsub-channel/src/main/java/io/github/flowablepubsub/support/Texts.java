@@ -4,30 +4,33 @@ import io.github.flowablepubsub.Internal;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes foreign text safe for columns and log lines. */
+/** Makes untrusted text safe for database columns and log lines. */
 @Internal
 public final class Texts {
 
     private static final int MAX_PRINTED = 1000;
 
-    /** NUL characters and lone surrogates. */
+    /** Matches the characters that some databases refuse: NUL and lone surrogates. */
     private static final Pattern REFUSED = Pattern.compile("[\\x00\\p{Cs}]");
 
     private static final Pattern UNPRINTABLE = Pattern.compile("\\p{Cntrl}|\\p{Zl}|\\p{Zp}");
 
     private Texts() {}
 
-    /** Replaces the characters that some database refuses with U+FFFD. */
+    /** Replaces the characters that some databases refuse with U+FFFD. */
     public static String storable(String text) {
         return REFUSED.matcher(text).replaceAll("\uFFFD");
     }
 
-    /** Cuts text to a column's length, and replaces the characters that some database refuses. */
+    /** Truncates text to a column's length, and replaces the characters that some databases refuse. */
     public static String storable(String text, int maxLength) {
         return storable(text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text);
     }
 
-    /** Replaces the characters that some database refuses, and those outside Unicode's basic plane, which Flowable's tables on MySQL can't hold. */
+    /**
+     * Replaces the characters that some databases refuse, and those outside Unicode's Basic Multilingual Plane, which
+     * Flowable's tables on MySQL cannot store.
+     */
     public static String inBasicPlane(String text) {
         return storable(text).replaceAll("[^\\x{0}-\\x{FFFF}]", "\uFFFD");
     }

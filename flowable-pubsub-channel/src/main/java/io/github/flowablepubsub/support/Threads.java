@@ -13,7 +13,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the plugin's threads: named daemons that outlive errors. A loop's own handler can fail too, for example when the heap is full while it logs. */
+/**
+ * Creates the plugin's named daemon threads, and guards their work against uncaught errors. A loop's own error handler
+ * can fail too, for example when the heap is full while it logs.
+ */
 @Internal
 public final class Threads {
     private static final Logger log = LoggerFactory.getLogger(Threads.class);
@@ -21,7 +24,7 @@ public final class Threads {
 
     private Threads() {}
 
-    /** Returns a factory for daemon threads of one name. */
+    /** Returns a factory for daemon threads that all have the given name. */
     public static ThreadFactory named(String name) {
         return numbered(name.replace("%", "%%"));
     }
@@ -34,7 +37,7 @@ public final class Threads {
                 .build();
     }
 
-    /** Returns a thread, not yet started, that runs the loop again until it returns normally. */
+    /** Returns an unstarted thread that runs the loop, and restarts it after each failure until it returns normally. */
     public static Thread thread(String name, Runnable loop) {
         return named(name).newThread(() -> {
             while (!completes(loop)) {
@@ -43,12 +46,15 @@ public final class Threads {
         });
     }
 
-    /** Sleeps for as long as has passed since this {@code System.nanoTime()}, so that batch work leaves half of its time to deliveries. */
+    /**
+     * Sleeps for as long as has passed since {@code begin}, a {@code System.nanoTime()} value, so that batch work
+     * leaves half of the time to deliveries.
+     */
     public static void restAsLongAsSince(long begin) {
         LockSupport.parkNanos(System.nanoTime() - begin);
     }
 
-    /** Up to so many daemon threads, which end when they are idle. */
+    /** Returns an executor with up to the given number of daemon threads, which end when they are idle. */
     public static ExecutorService onDemand(String name, int threads) {
         var executor =
                 new ThreadPoolExecutor(threads, threads, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name));
@@ -56,7 +62,10 @@ public final class Threads {
         return executor;
     }
 
-    /** For a periodic task, which its executor would cancel silently at the first exception. */
+    /**
+     * Wraps a task so that its failures are logged and not thrown. An executor would silently cancel a periodic task at
+     * its first exception.
+     */
     public static Runnable surviving(Runnable task) {
         return () -> completes(task);
     }
@@ -73,7 +82,7 @@ public final class Threads {
                         Causes.names(failure));
                 log.debug("Failure of a worker", failure);
             } catch (OutOfMemoryError stillFull) {
-                // Going on matters more than the log line.
+                // Keeping the thread alive matters more than the log line.
             }
             return false;
         }

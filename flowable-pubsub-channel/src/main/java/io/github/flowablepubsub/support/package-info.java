@@ -1,5 +1,6 @@
 /**
- * Helpers that several packages share: threads, log limits, cause chains and text. It depends on no other package.
+ * Helpers that several packages share: threads, log limits, cause chains and text. Apart from the {@code Internal}
+ * annotation, it depends on nothing else in the plugin.
  */
 @NullMarked
 package io.github.flowablepubsub.support;

@@ -13,19 +13,25 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** From receivers of plain BPMN messages, as the engine's tables have them, to what the rows that wait for them are known by. */
+/**
+ * Derives match keys from the engine's BPMN message subscriptions, to find the inbox rows that wait for those
+ * receivers.
+ */
 final class BpmnMessageReceivers {
 
-    /** Message subscriptions that one step of the walk looks at. */
+    /** The number of message subscriptions in one page of the scan. */
     static final int PAGE = 1000;
 
-    /** Instances in one statement; it reads all their short variables. */
+    /** The maximum number of process instances in one query, which reads all their simple variables. */
     private static final int INSTANCES = 20;
 
-    /** Keys in one statement. */
+    /** The maximum number of match keys in one query. */
     private static final int KEYS = 500;
 
-    /** Before every id, also where an empty text is none. */
+    /**
+     * The start of the scan, which sorts before every id. It is a space because some databases treat an empty string as
+     * null.
+     */
     private static final String BEGIN = " ";
 
     private final InboxTransactions transactions;
@@ -35,7 +41,10 @@ final class BpmnMessageReceivers {
         this.transactions = transactions;
     }
 
-    /** Of these process instances. */
+    /**
+     * Returns the match keys that rows wait for and that the message subscriptions of these process instances can
+     * receive.
+     */
     Set<MatchKey> ofInstances(Collection<String> instances) {
         Set<MatchKey> found = new LinkedHashSet<>();
         for (List<String> some : Iterables.partition(instances, INSTANCES)) {
@@ -44,7 +53,10 @@ final class BpmnMessageReceivers {
         return found;
     }
 
-    /** Of the start events of these process definitions. */
+    /**
+     * Returns the match keys that rows wait for and that the message start events of these process definitions can
+     * receive.
+     */
     Set<MatchKey> ofStarts(Collection<String> definitionIds) {
         return definitionIds.isEmpty()
                 ? Set.of()
@@ -52,10 +64,10 @@ final class BpmnMessageReceivers {
     }
 
     /**
-     * Of the next page of all message subscriptions that could be delivered to; null when there is none, and the walk begins
-     * anew. For the sweeping thread alone.
+     * Scans the next page of all message subscriptions, and returns their match keys that rows wait for. Returns null
+     * after the last page; the next call starts over. For the sweep thread only.
      *
-     * @param variables names of those that count
+     * @param variables the names of the process variables that channels correlate by
      */
     @Nullable
     Set<MatchKey> nextPage(Collection<String> variables) {
@@ -71,7 +83,7 @@ final class BpmnMessageReceivers {
         return found;
     }
 
-    /** Whether the walk is somewhere between its begin and its end. */
+    /** Returns whether a scan of the message subscriptions is in progress. */
     boolean hasBegun() {
         return !after.equals(BEGIN);
     }
@@ -85,8 +97,8 @@ final class BpmnMessageReceivers {
     }
 
     /**
-     * Those that rows wait for, of events, too. An instance has many variables, and most instances begin to wait before their message
-     * comes: few of them are.
+     * Returns the candidates that at least one inbox row waits for; works for the match keys of events too. Few remain,
+     * because an instance has many variables, and most instances subscribe before their message arrives.
      */
     Set<MatchKey> withRows(List<MatchKey> candidates) {
         SetMultimap<String, String> byMessage = LinkedHashMultimap.create();

@@ -22,21 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when a second subscription with the same event and correlation key was committed, which makes the next message
- * ambiguous, perhaps in months. Of two that commit at the same time the second one's look sees both. On one thread only.
+ * Warns when a second subscription with the same event and correlation key is committed, because it makes the next
+ * message ambiguous, perhaps months later. If two commit concurrently, the check for the later one sees both. Confined
+ * to one thread.
  */
 @Internal
 public final class DoubleSubscriptions {
 
     private static final Logger log = LoggerFactory.getLogger(DoubleSubscriptions.class);
 
-    /** Looked at for one key; with more than that the later ones of them are not reported. */
+    /** The maximum number of subscriptions that are read and reported for one correlation key. */
     private static final int MAX_TWINS = 20;
 
-    /** Keys of which it is remembered what was reported; the two of a pair come within moments. */
+    /**
+     * The number of reported keys that are remembered to avoid a second warning. Few suffice, because both
+     * subscriptions of a pair are checked within moments.
+     */
     private static final int REMEMBERED = 1_000;
 
-    /** Of a definition when each may have a receiver, else without one. */
+    /**
+     * Identifies subscriptions that compete for one message. The {@code definition} is empty if the policy allows only
+     * one receiver across all definitions.
+     */
     private record Group(String eventKey, String configuration, String definition, @Nullable String tenantId) {}
 
     private final InboxTransactions transactions;
@@ -54,9 +61,9 @@ public final class DoubleSubscriptions {
     }
 
     /**
-     * These subscriptions were committed.
+     * Checks newly committed subscriptions for duplicates, and reports those.
      *
-     * @throws RuntimeException when the database does not answer: to be called again
+     * @throws RuntimeException if the database is unavailable; the caller should retry
      */
     void look(List<MatchKey> subscriptions) {
         subscriptions.stream()
@@ -94,7 +101,7 @@ public final class DoubleSubscriptions {
 
     private void look(String eventKey, String configuration, boolean one) {
         transactions.call(session -> session.engine().twins(eventKey, configuration, MAX_TWINS)).stream()
-                .filter(twin -> twin.eventKey().equals(eventKey)) // columns may fold case
+                .filter(twin -> twin.eventKey().equals(eventKey)) // the column's collation may ignore case
                 .collect(Collectors.groupingBy(twin ->
                         new Group(eventKey, twin.configuration(), one ? "" : twin.definition(), twin.tenantId())))
                 .forEach(this::report);

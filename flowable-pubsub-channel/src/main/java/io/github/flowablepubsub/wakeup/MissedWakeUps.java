@@ -20,20 +20,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens waiting messages that nobody wakes: a node died between a subscription and its wake-up, or somebody changed rows by SQL.
- * About once a minute it begins to go through what waits, a page at each sweep. Confined to the sweeping thread.
+ * Opens waiting messages whose wake-up was lost, because a node died between a subscription and its wake-up, or because
+ * rows were changed by SQL. About once a minute it starts a scan of the waiting rows, and reads one page per sweep.
+ * Confined to the sweep thread.
  */
 @Internal
 public final class MissedWakeUps {
 
-    /** Waiting rows that one step looks at. */
+    /** The number of waiting rows in one page of a scan. */
     static final int PAGE = 5000;
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
     private final Consumer<Lane> relay;
 
-    /** The last row that was looked at, of those that wait for this reason; 0 at the beginning of the walk. */
+    /** The id of the last scanned row for each waiting reason; 0 while no scan is in progress. */
     private final Map<Reason, Long> walks = new EnumMap<>(
             Map.of(Reason.NO_MATCH, 0L, Reason.NO_EVENT_DEFINITION, 0L, Reason.SUSPENDED, 0L, Reason.HELD_BACK, 0L));
 
@@ -48,9 +49,9 @@ public final class MissedWakeUps {
     }
 
     /**
-     * Looks at the next page of each kind.
+     * Scans the next page of waiting rows for each reason, and the next page of BPMN message subscriptions.
      *
-     * @param begin false to go on only with what has begun and is not through
+     * @param begin true to start new scans too; false to continue only those in progress
      */
     public void step(boolean begin) {
         boolean defined = begin && hasNewDefinitions();
@@ -72,7 +73,10 @@ public final class MissedWakeUps {
         }
     }
 
-    /** Goes through the rows that wait for one reason, by their ids. */
+    /**
+     * Scans the next page of rows that wait for one reason, in id order, and returns those that may no longer need to
+     * wait.
+     */
     private List<WaitingRow> nextPage(InboxMapper inbox, Reason reason, long after) {
         Long end = inbox.waitingPageEnd(reason, after, PAGE);
         walks.put(reason, end == null ? 0 : end);
@@ -87,14 +91,20 @@ public final class MissedWakeUps {
         };
     }
 
-    /** Else a message whose event only another tenant has would be looked up each time. */
+    /**
+     * Returns whether an event was deployed since the last call. Without this check, a message whose event exists only
+     * in another tenant would be reopened by every scan.
+     */
     private boolean hasNewDefinitions() {
         Instant before = lastDeployment;
         lastDeployment = transactions.call(session -> session.engine().lastEventDeployment());
         return !Objects.equals(before, lastDeployment);
     }
 
-    /** Where rows of other events hold back too, only {@link LaneOrder} can tell whether a row is free. */
+    /**
+     * Opens held-back rows. If their channel also holds rows back across events, it only offers their lanes, because
+     * only {@link LaneOrder} can decide whether such a row is free.
+     */
     private void release(List<WaitingRow> rows) {
         List<WaitingRow> free = new ArrayList<>();
         for (WaitingRow row : rows) {
@@ -117,7 +127,10 @@ public final class MissedWakeUps {
         }
     }
 
-    /** A row does not say which value of which variable it waits for, so this goes through the receivers. */
+    /**
+     * Opens the rows that wait for the next page of BPMN message subscriptions. It scans the subscriptions, because a
+     * row does not record which variable value it waits for.
+     */
     private void bpmnMessages() {
         Set<String> variables = channels.correlationVariables();
         Set<MatchKey> page = variables.isEmpty() ? null : messages.nextPage(variables);

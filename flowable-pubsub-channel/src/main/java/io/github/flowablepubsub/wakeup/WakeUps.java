@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens waiting rows when a subscription was committed or a receiver was activated, on a thread of its own. If the database is away or
- * the node dies, {@link MissedWakeUps} does it later.
+ * Opens waiting rows when a subscription is committed or a receiver is activated, on a dedicated thread.
+ * {@link MissedWakeUps} later makes up for wake-ups that are lost, as when the node dies.
  */
 @Internal
 public final class WakeUps {
 
     private static final Logger log = LoggerFactory.getLogger(WakeUps.class);
 
-    /** Beyond it new ones are left to the sweep; each is some hundred bytes. */
+    /** The maximum number of queued changes, of a few hundred bytes each. Further ones are left to the sweep. */
     private static final int CAPACITY = 100_000;
 
     private static final int MAX_BATCH = 200;
@@ -46,8 +46,10 @@ public final class WakeUps {
     private final LinkedBlockingQueue<Change> changes = new LinkedBlockingQueue<>(CAPACITY);
 
     /**
-     * @param relay delivers from these lanes, on other threads
-     * @param doubles looks at each new subscription after its messages were woken
+     * Creates the wake-up queue, without starting a thread.
+     *
+     * @param relay receives the lanes of opened rows, and delivers from them on other threads
+     * @param doubles checks each new subscription for duplicates after its messages were woken
      */
     public WakeUps(InboxTransactions transactions, Consumer<Collection<Lane>> relay, DoubleSubscriptions doubles) {
         this.transactions = transactions;
@@ -56,14 +58,14 @@ public final class WakeUps {
         this.doubles = doubles;
     }
 
-    /** Hears of what was committed, see {@link SubscriptionListener}. */
+    /** Queues a committed change that {@link SubscriptionListener} reports. Never blocks. */
     public void committed(Change change) {
         if (!changes.offer(change)) {
             log.debug("More than {} new or activated subscriptions wait to be looked at; the sweep does it", CAPACITY);
         }
     }
 
-    /** Waits for committed changes, and opens the rows that wait for them. For one thread only. */
+    /** Blocks until changes are queued, and opens the rows that wait for them. Only one thread may call it. */
     public void awaitAndWake() throws InterruptedException {
         List<Change> batch = new ArrayList<>();
         batch.add(changes.take());
@@ -97,7 +99,8 @@ public final class WakeUps {
                     "Can't look for messages that wait for {} new or activated subscriptions now: {}",
                     batch.size(),
                     DatabaseFailures.summary(e));
-            if (DatabaseFailures.isDatabasesFault(e)) { // others come again each time; the sweep does without them
+            // Retry only database failures. Any other failure would recur, so its wake-ups are left to the sweep.
+            if (DatabaseFailures.isDatabasesFault(e)) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE.toMillis());
                 batch.forEach(this::committed);
             }
@@ -111,7 +114,10 @@ public final class WakeUps {
                 .toList();
     }
 
-    /** Most subscriptions find nobody waiting: whether anybody does is asked once for all of them. */
+    /**
+     * Opens the rows that wait for these subscriptions. Most subscriptions have none, so those with correlation values
+     * are filtered in bulk first.
+     */
     private void wakeFor(Set<MatchKey> subscriptions) {
         receivers
                 .withRows(subscriptions.stream()
@@ -126,7 +132,10 @@ public final class WakeUps {
         }
     }
 
-    /** Each row once: those that the subscription does not take wait again, and must not be opened over and over. */
+    /**
+     * Opens the rows that wait for a match key, and offers their lanes. It pages by id, so that a row that returns to
+     * waiting is not opened over and over.
+     */
     private void wake(MatchKey awaiting) {
         long after = 0;
         List<WaitingRow> rows;
@@ -136,7 +145,7 @@ public final class WakeUps {
                     session.inbox().waitingFor(awaiting.eventKey(), awaiting.configuration(), from, MAX_BATCH));
             List<Long> ids = new ArrayList<>(rows.stream().map(WaitingRow::id).toList());
             ids.removeAll(transactions.call(session -> session.inbox().openUnlocked(ids)));
-            if (!ids.isEmpty()) { // a redelivery may be counted on them just now
+            if (!ids.isEmpty()) { // retry locked rows: a duplicate count may be updating them
                 Uninterruptibles.sleepUninterruptibly(LOCKED_ELSEWHERE);
                 transactions.call(session -> session.inbox().openUnlocked(ids));
             }
