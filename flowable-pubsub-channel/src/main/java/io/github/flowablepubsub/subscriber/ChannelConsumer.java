@@ -74,8 +74,6 @@ final class ChannelConsumer {
     /** Sessions that stopped pulling because of a pause, and still have outstanding messages. */
     private final List<PullSession> draining = new CopyOnWriteArrayList<>();
 
-    ;
-
     private volatile Instant nextStart = Instant.MIN;
     private final LogLimit<String> reminders = LogLimit.perMinute(1);
     private boolean failureReported;
@@ -109,13 +107,20 @@ final class ChannelConsumer {
     /** Checks the subscriber on a scheduler thread, unless the previous check still runs. */
     void requestCheck() {
         if (condition.state() != State.STOPPED && checking.compareAndSet(false, true)) {
-            context.scheduler().execute(Threads.surviving(() -> {
-                try {
-                    checkSubscriber();
-                } finally {
-                    checking.set(false);
-                }
-            }));
+            try {
+                context.scheduler().execute(Threads.surviving(this::runCheck));
+            } catch (RuntimeException | Error e) {
+                checking.set(false); // or this consumer would never be checked again
+                throw e;
+            }
+        }
+    }
+
+    private void runCheck() {
+        try {
+            checkSubscriber();
+        } finally {
+            checking.set(false);
         }
     }
 

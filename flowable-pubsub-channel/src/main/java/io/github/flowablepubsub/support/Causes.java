@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.support;
 
-import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,7 +36,8 @@ public final class Causes {
     }
 
     public static Throwable root(Throwable failure) {
-        return Iterables.getLast(chain(failure));
+        List<Throwable> chain = chain(failure);
+        return chain.get(chain.size() - 1);
     }
 
     public static boolean include(Throwable failure, Class<? extends Throwable> type) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class NackOrderTest {
         StoreHook failsOnce = (messages, connection) -> {
             if (hookCalled.getCount() > 0) {
                 hookCalled.countDown();
-                Uninterruptibles.awaitUninterruptibly(successorsReceived, Duration.ofSeconds(30));
+                assertThat(successorsReceived.await(30, TimeUnit.SECONDS)).isTrue();
                 throw new IllegalStateException("once");
             }
             messages.forEach(message -> stored.add(message.messageId()));
