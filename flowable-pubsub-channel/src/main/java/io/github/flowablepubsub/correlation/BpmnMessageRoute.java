@@ -22,8 +22,8 @@ import org.flowable.eventsubscription.service.EventSubscriptionService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To receivers of a plain BPMN message: instances that wait for it and have the event's correlation value as process variable;
- * where there is none, the definition's message start event.
+ * Routes an event as a plain BPMN message: to the waiting instances whose process variable equals the event's
+ * correlation value or, if there are none, to the definition's message start event.
  */
 final class BpmnMessageRoute extends Route {
 
@@ -76,7 +76,7 @@ final class BpmnMessageRoute extends Route {
         return (ids.isEmpty() ? mapper.starts(message, process, event.getTenantId()) : ids)
                 .stream()
                         .<EventSubscription>map(subscriptions::findById)
-                        .filter(Objects::nonNull) // else it moved on just now
+                        .filter(Objects::nonNull) // null if the subscription has just been deleted
                         .toList();
     }
 

@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 /** Parts of the event registry that Pub/Sub channels do not call, because they correlate messages themselves. */
 @Internal
 public final class BypassedExtensions {
-    /** Class names by consumer key: the CMMN engine may be absent. */
+    /**
+     * The class names of Flowable's own consumers, by consumer key. They are strings because the CMMN engine may be
+     * absent.
+     */
     static final Map<String, String> FLOWABLE_CONSUMERS = Map.of(
             "bpmnEventConsumer",
             BpmnEventRegistryEventConsumer.class.getName(),
@@ -23,7 +26,7 @@ public final class BypassedExtensions {
 
     private BypassedExtensions() {}
 
-    /** Warns about each that the application has replaced. */
+    /** Logs a warning for each bypassed event registry component that the application has replaced. */
     public static void warn(EventRegistryEngineConfiguration registry) {
         FLOWABLE_CONSUMERS.forEach((key, stock) -> warnIfReplaced(
                 key,

@@ -23,7 +23,7 @@ import org.flowable.eventregistry.impl.consumer.CorrelationKey;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Receivers} needs of the CMMN engine. This class is loaded only where there is one. */
+/** The CMMN part of {@link Receivers}. This class is loaded only if there is a CMMN engine. */
 final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
 
     CmmnReceivers(Object engine) {
@@ -94,7 +94,10 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
                 .map(GenericEventListener::getEventType);
     }
 
-    /** See {@link SubscriptionListener}. */
+    /**
+     * Reports the end of a case that a unique start created, so that messages waiting for its key can start the next
+     * one.
+     */
     static void ended(Object entity, Consumer<Change> change) {
         CaseInstance instance = (CaseInstance) entity;
         String reference = instance.getReferenceId();

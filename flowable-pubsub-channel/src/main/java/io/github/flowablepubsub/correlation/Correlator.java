@@ -37,9 +37,9 @@ import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Correlates one message with the event registry's subscriptions of BPMN and CMMN models, or with those of a plain BPMN message
- * where the channel says so: all its receivers, or none. Works within the running engine command: what it does is committed or
- * rolled back with that. The channel's filter is not asked: it has passed the message before.
+ * Correlates one message with the event registry subscriptions of BPMN and CMMN models, or with plain BPMN message
+ * subscriptions if the channel is configured so. It triggers all receivers or none, in the transaction of the running
+ * engine command. It skips the channel's filter, which has already accepted the message.
  */
 @Internal
 public class Correlator {
@@ -64,13 +64,14 @@ public class Correlator {
     }
 
     /**
-     * Looks up and delivers.
+     * Finds the message's receivers and triggers them.
      *
-     * @param isNext asked after the look-up, so that it sees every subscription that the look-up saw
-     * @param beforeDelivery runs before the claim check, receivers or the app's event consumers are called: a failure after it comes
-     *     from there
-     * @return what happened; nothing was changed unless it is {@link Outcome.Delivered}
-     * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
+     * @param isNext checks that the message is next in its lane. It is called after the search for receivers, so that
+     *     it sees every subscription that the search saw
+     * @param beforeDelivery runs before the claim check, the receivers or the application's event consumers are called,
+     *     so that later failures can be attributed to them
+     * @return the outcome; nothing was changed unless it is {@link Outcome.Delivered}
+     * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
     public Outcome correlate(
             RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
@@ -87,14 +88,17 @@ public class Correlator {
         });
     }
 
-    /** Finds who gets a message. If nobody does, looks again with the newest event definitions. */
+    /**
+     * Finds the message's receivers. If there are none, refreshes the event definitions and searches again if they
+     * changed.
+     */
     private Found findOrLookAgain(RegisteredChannel channel, Incoming message) {
         long changes = definitions.changes();
         Found found = find(channel, message);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
             ReadResult unused =
-                    reader.readUnfiltered(channel, message); // loads its event definition, which may count as a change
+                    reader.readUnfiltered(channel, message); // reloads the event definition, which may raise changes()
             return changes == definitions.changes() ? found : find(channel, message);
         }
         return found;
@@ -103,11 +107,11 @@ public class Correlator {
     private record Delivery(Route route, EventSubscription to) {}
 
     /**
-     * What a look-up came to; nothing was changed by it.
+     * The result of a search for receivers, which changes nothing.
      *
      * @param deliveries all receivers of the message
-     * @param unclaimed its events that no process or case receives; only where the app has consumers of its own
-     * @param rejection what becomes of the message when it can't be delivered now, else null
+     * @param unclaimed the events that no process or case receives; empty unless the application has its own consumers
+     * @param rejection why the message can't be delivered now; null if it can
      */
     private record Found(List<Delivery> deliveries, List<Route> unclaimed, @Nullable Undelivered rejection) {
         Found(Undelivered rejection) {
@@ -172,7 +176,10 @@ public class Correlator {
                 : new BpmnMessageRoute(receivers, correlation, event, parameters(event));
     }
 
-    /** Names of the correlation parameters that the event's definition has, with and without a value in the message. */
+    /**
+     * Returns the names of all correlation parameters in the event's definition, even those without a value in the
+     * message.
+     */
     private Set<String> parameters(EventInstance event) {
         EventModel model = definitions.modelOf(event);
         return model == null
@@ -189,7 +196,7 @@ public class Correlator {
         return new Undelivered(Reason.NO_MATCH, detail, delivery.route().awaited(), true);
     }
 
-    /** All or none: the others wait, too. */
+    /** Returns the outcome for a suspended receiver. Delivery is atomic, so the other receivers wait too. */
     private Undelivered suspended(Delivery delivery, int count) {
         String others = count == 1 ? "" : "; " + (count - 1) + " more receivers get the message with it";
         return Outcome.undelivered(
@@ -200,7 +207,10 @@ public class Correlator {
                 delivery.route().awaited());
     }
 
-    /** Offers events without a receiver to the app's consumers first. If they take none, the message waits. Then triggers the receivers. */
+    /**
+     * Delivers a message. Events without a receiver go to the application's consumers first, and the message waits if
+     * they handle none. Then the receivers are triggered, and the consumers are notified of those events too.
+     */
     private Outcome deliver(Found found, Runnable beforeDelivery) {
         beforeDelivery.run();
         List<Route> left = found.unclaimed().stream()
@@ -246,8 +256,8 @@ public class Correlator {
     }
 
     /**
-     * The event consumers that the app has registered with the event registry, beside Flowable's own for processes and cases, in
-     * whose place we correlate. Asked each time: an app may register one while it runs.
+     * Returns the application's own event registry consumers, without Flowable's BPMN and CMMN consumers, which this
+     * class replaces. Not cached, because an application may register one at runtime.
      */
     private List<EventRegistryEventConsumer> appConsumers() {
         return eventRegistry.getEventRegistryEventConsumers().values().stream()
@@ -255,7 +265,10 @@ public class Correlator {
                 .toList();
     }
 
-    /** Calls all of them, and returns whether one has handled the event: then nobody else has to. */
+    /**
+     * Passes the event to all of the application's consumers. Returns whether one handled it, so that it needs no other
+     * receiver.
+     */
     private boolean tellApp(EventInstance event) {
         boolean handled = false;
         for (EventRegistryEventConsumer consumer : appConsumers()) {
@@ -266,8 +279,8 @@ public class Correlator {
     }
 
     /**
-     * Says why a message has to wait now: {@code SUSPENDED}, or {@code NO_MATCH} for all else; null when a delivery is worth a try.
-     * Only looks.
+     * Returns why a message would have to wait now: {@code SUSPENDED}, or {@code NO_MATCH} for any other cause; null if
+     * a delivery is worth attempting. Changes nothing.
      */
     public @Nullable Reason reasonToWait(RegisteredChannel channel, Incoming message) {
         Found found = find(channel, message);
@@ -280,11 +293,12 @@ public class Correlator {
     }
 
     /**
-     * Delivers to one receiver that a person has chosen, whatever the channel's cardinality and whoever else waits.
+     * Delivers a message to the one receiver that an operator chose, regardless of the channel's cardinality and other
+     * receivers.
      *
-     * @param receiver id of its execution or process instance; in cases of its plan item instance or case instance
-     * @throws NotReceivingException when it does not wait for this message; nothing was changed then
-     * @throws RuntimeException when delivery failed: let it out of the command, half of its effects are in it
+     * @param receiver the id of an execution, process instance, plan item instance or case instance
+     * @throws NotReceivingException if that receiver can't take the message now; nothing was changed
+     * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
     public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver) {
         Route route = routeByHand(channel, () -> reader.readWithBody(channel, message));
@@ -303,9 +317,9 @@ public class Correlator {
     }
 
     /**
-     * Finds who waits for a message now, and could be chosen in {@link #deliverTo}: the first ten. Only looks.
+     * Returns up to ten waiting receivers that an operator can choose for {@link #deliverTo}. Changes nothing.
      *
-     * @throws NotReceivingException when the message can't be looked up
+     * @throws NotReceivingException if the message can't be read as one event, or can't be correlated
      */
     public List<Subscription> candidates(RegisteredChannel channel, Incoming message) {
         return ReceiverSelection.candidates(
@@ -330,9 +344,10 @@ public class Correlator {
     }
 
     /**
-     * Hands the events of a message that finally has no receiver to Flowable's non-matching event consumer, if the app has one.
+     * Passes the events of a message that is given up for lack of a receiver to the application's non-matching event
+     * consumer, if there is one.
      *
-     * @param beforeConsumer runs first: a failure after it comes from the app's code
+     * @param beforeConsumer runs first, so that later failures can be attributed to the application's code
      */
     public void reportNonMatching(
             InboxSession session, RegisteredChannel channel, InboxRow message, Runnable beforeConsumer) {
@@ -348,7 +363,10 @@ public class Correlator {
         }
     }
 
-    /** Says what is known of the key of a message that nobody took. Only looks, at what costs little. */
+    /**
+     * Describes what the engine knows about the correlation key of a message without a receiver. Runs only cheap
+     * queries.
+     */
     public String diagnose(InboxSession session, RegisteredChannel channel, InboxRow message) {
         List<EventInstance> found = List.of();
         if (!message.cleared()

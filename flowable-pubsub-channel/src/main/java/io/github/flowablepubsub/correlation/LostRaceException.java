@@ -5,13 +5,18 @@ import io.github.flowablepubsub.inbox.Lane;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody else was faster: a receiver moved on, or a row was changed, since the look-up. Rolls back; another look follows. */
+/**
+ * Thrown when a concurrent transaction changed a receiver or row after it was read, or holds a lock that is needed. The
+ * delivery is rolled back and retried.
+ */
 @Internal
 public final class LostRaceException extends FlowableException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Its lock row may be missing: it is to be made, and committed, before the next look. */
+    /**
+     * The lane that could not be locked, or null. If its lock row is missing, create and commit it before the retry.
+     */
     public final transient @Nullable Lane lane;
 
     public LostRaceException(String message) {

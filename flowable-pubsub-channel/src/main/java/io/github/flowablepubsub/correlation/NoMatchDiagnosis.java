@@ -22,13 +22,13 @@ import org.flowable.eventsubscription.api.EventSubscriptionQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine knows of the key of a message that nobody took, for whoever finds it parked: who waits for another event with
- * the same correlation, and which instances have one of its values as business key. Only by what the engine has an index for:
- * an instance that has the value in a variable alone is not found, nor a case by its business key.
+ * Explains to an operator why a parked message found no receiver. It lists instances that wait for another event with
+ * the same correlation, and instances whose business key is one of the correlation values. It uses only indexed
+ * queries, so it finds neither an instance by a variable nor a case by its business key.
  */
 final class NoMatchDiagnosis {
 
-    /** Of each kind. */
+    /** The most results to report from each query. */
     private static final int MAX_FOUND = 3;
 
     private final Receivers receivers;
@@ -42,7 +42,9 @@ final class NoMatchDiagnosis {
     }
 
     /**
-     * @param events that the message brings; none when it can't be read any more
+     * Describes what is known about the message's correlation key.
+     *
+     * @param events the message's events; empty if it can no longer be read
      */
     String describe(InboxSession session, InboxRow message, List<EventInstance> events) {
         if (message.correlationKey() != null && message.eventKey() != null) {
@@ -56,7 +58,7 @@ final class NoMatchDiagnosis {
             findWaiting(event);
             MessageKeys.correlationValues(event).values().stream()
                     .map(Object::toString)
-                    .filter(value -> value.length() <= Keys.MAX_LENGTH) // no business key is longer
+                    .filter(value -> value.length() <= Keys.MAX_LENGTH) // a longer value can't be a business key
                     .distinct()
                     .limit(MAX_FOUND)
                     .forEach(value -> findByBusinessKey(value, event.getTenantId()));

@@ -3,7 +3,10 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import org.flowable.common.engine.api.FlowableException;
 
-/** Whom a person has chosen does not wait for the message, or not alone: nothing is delivered, everything is rolled back. */
+/**
+ * Thrown when a message can't be delivered to the receiver that an operator chose, for example because it is not
+ * waiting or the id is ambiguous. The transaction is rolled back.
+ */
 @Internal
 public final class NotReceivingException extends FlowableException {
 

@@ -7,7 +7,7 @@ import io.github.flowablepubsub.store.Triggered;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What an attempt to deliver a message came to. */
+/** The result of a delivery attempt. */
 @Internal
 public sealed interface Outcome {
 
@@ -21,8 +21,9 @@ public sealed interface Outcome {
      * No receiver was triggered.
      *
      * @param detail the cause, for an operator
-     * @param awaited what wakes the message if it waits; null if it was not looked up, or need not wait
-     * @param receiverPending its receiver exists but is not ready, so the message does not expire
+     * @param awaited the keys that wake the message if it waits; null if no receiver was searched for, or it need not
+     *     wait
+     * @param receiverPending whether its receiver exists but is not ready, in which case the message does not expire
      */
     record Undelivered(Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending)
             implements Outcome {

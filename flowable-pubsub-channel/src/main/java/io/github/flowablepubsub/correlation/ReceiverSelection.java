@@ -13,21 +13,22 @@ import java.util.stream.Stream;
 import org.flowable.eventsubscription.api.EventSubscription;
 
 /**
- * Which of the subscriptions that match get the message, under the channel's cardinality.
+ * The matching subscriptions that get a message under the channel's cardinality.
  *
- * @param chosen who gets it when the choice is clear
- * @param ambiguous the candidates when there are more than the cardinality allows; else empty
+ * @param chosen the receivers; empty if the match is ambiguous
+ * @param ambiguous the candidates if there are more than the cardinality allows; otherwise empty
  */
 record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription> ambiguous) {
 
-    /** As many as fit into {@code LAST_ERROR_}, as a rule. */
+    /** The most candidates to list. This many usually fit into {@code LAST_ERROR_}. */
     private static final int MAX_SHOWN = 10;
 
     /**
-     * Chooses. A subscription that names its correlation wins over one of the same definition without, which matches every
-     * event of its type; with {@code all} both get it, as with Flowable's own channels.
+     * Selects the receivers among the matches. A subscription with correlation wins over one of the same definition
+     * without, which matches every event of its type. With the cardinality {@code all} both are selected, as in
+     * Flowable's own channels.
      *
-     * @param definition process definition key and tenant of a subscription
+     * @param definition returns a subscription's definition key and tenant
      */
     static ReceiverSelection of(
             List<EventSubscription> matches, Cardinality cardinality, Function<EventSubscription, String> definition) {
@@ -51,9 +52,9 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
     }
 
     /**
-     * Describes the ambiguous ones for whoever has to decide between them.
+     * Describes the ambiguous candidates for the operator who has to choose one.
      *
-     * @param details loads what is known of one; asked for those that are shown
+     * @param details loads a candidate's details; called only for those that are listed
      */
     String describe(Function<EventSubscription, Subscription> details) {
         return ambiguous.size() + " receivers match, more than policy.cardinality allows" + shown(ambiguous, details);
@@ -68,18 +69,20 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
                 .collect(Collectors.joining("; ", begin, ""));
     }
 
-    /** Those that a person can choose. */
+    /** Returns the matches that an operator can choose: waiting executions and plan items, but no start events. */
     private static Stream<EventSubscription> waiting(List<EventSubscription> matches) {
         return matches.stream().filter(match -> Receivers.execution(match) != null);
     }
 
-    /** What {@link Correlator#candidates} tells of the matches. */
+    /** Returns the details of the first matches that an operator can choose; see {@link Correlator#candidates}. */
     static List<Subscription> candidates(
             List<EventSubscription> matches, Function<EventSubscription, Subscription> details) {
         return waiting(matches).limit(MAX_SHOWN).map(details).toList();
     }
 
-    /** Picks the receiver that a person has chosen, see {@link Correlator#deliverTo}. */
+    /**
+     * Returns the one match with the execution or instance id that an operator chose; see {@link Correlator#deliverTo}.
+     */
     static EventSubscription byHand(
             List<EventSubscription> matches, String id, Function<EventSubscription, Subscription> details) {
         List<EventSubscription> named = waiting(matches)

@@ -51,8 +51,8 @@ import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flowable's own consumer for BPMN, with look-up and delivery taken apart: so the number of matches is known before anything is
- * triggered. {@link CmmnReceivers} has what differs for cases. Used inside an engine command only.
+ * Flowable's BPMN event consumer, split into finding and triggering, so that the number of matches is known before
+ * anything is triggered. {@link CmmnReceivers} handles cases. Use it only inside an engine command.
  */
 @Internal
 public final class Receivers extends BpmnEventRegistryEventConsumer {
@@ -61,12 +61,15 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         super(engine);
     }
 
-    /** Where a process was when it has just failed in this command: the activity that began last. Null when none did. */
+    /**
+     * Returns the id of the unfinished activity that started last in the current command, which is where a failure
+     * occurred; null if there is none.
+     */
     public static @Nullable String lastActivity() {
         return lastActivity(CommandContextUtil.getEntityCache(Context.getCommandContext()));
     }
 
-    /** The same of the command that has these entities. */
+    /** Returns the id of the unfinished activity that started last in this entity cache; null if there is none. */
     public static @Nullable String lastActivity(EntityCache entities) {
         return entities.findInCache(ActivityInstanceEntity.class).stream()
                 .filter(activity -> activity.getEndTime() == null)
@@ -79,8 +82,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Has one of two deliveries fail, and be repeated, that end the last two tokens of a scope at the same moment. Neither sees what the
-     * other does, so the scope would never end. Flowable counts the elements of a multi-instance activity itself.
+     * Forces an update of each scope in which a token ended. If two deliveries end a scope's last two tokens
+     * concurrently, neither sees the other and the scope would never end. With the update, one fails on optimistic
+     * locking and is retried. Multi-instance roots are skipped, because Flowable counts their elements itself.
      */
     static void updateScopesOfEndedTokens() {
         CommandContextUtil.getEntityCache(Context.getCommandContext()).findInCache(ExecutionEntity.class).stream()
@@ -96,7 +100,10 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return processEngineConfiguration;
     }
 
-    /** Correlation keys: one per subset of the parameters. As in Flowable a part may be blank, but here not all of them. */
+    /**
+     * Returns one correlation key per subset of the event's parameters. As in Flowable a key may have blank values, but
+     * keys with only blank values are left out.
+     */
     Collection<CorrelationKey> correlationKeys(EventInstance event) {
         Collection<EventPayloadInstance> present = MessageKeys.present(event);
         Collection<EventPayloadInstance> all = event.getCorrelationParameterInstances();
@@ -108,12 +115,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 .toList();
     }
 
-    /** The key of all parameters; one must have a value. */
+    /** Returns the correlation key over all of the event's parameters. At least one must have a value. */
     CorrelationKey wholeKey(EventInstance event) {
         return getCorrelationKeyWithAllParameters(correlationKeys(event), event);
     }
 
-    /** Everything that could receive this event: waiting executions, start events, and the same of cases. */
+    /** Finds all BPMN and CMMN subscriptions that match the event, including start events. */
     List<EventSubscription> find(EventInstance event) {
         Collection<CorrelationKey> keys = correlationKeys(event);
         List<EventSubscription> found = new ArrayList<>(findEventSubscriptions(ScopeTypes.BPMN, event, keys));
@@ -124,8 +131,8 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Returns whether a unique start of the default tenant gives way to the tenant's own version of the definition. Both would start the
-     * same instance, and Flowable's query returns both if the default tenant has a name.
+     * Returns whether a unique start of the default tenant gives way to the tenant's own version of the definition.
+     * Both would start the same instance, and Flowable's query returns both if the default tenant has a name.
      */
     private boolean isOverridden(EventSubscription start, List<EventSubscription> found, EventInstance event) {
         String tenant = tenant(start, event);
@@ -137,7 +144,10 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                                 && isUniqueStart(own));
     }
 
-    /** It may be built after the process engine; null when there is none. */
+    /**
+     * Returns the CMMN engine's configuration; null if there is none. Not cached, because that engine may be built
+     * later.
+     */
     private @Nullable Object cmmnEngine() {
         return processEngineConfiguration
                 .getEngineConfigurations()
@@ -152,17 +162,17 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return ScopeTypes.CMMN.equals(subscription.getScopeType());
     }
 
-    /** Id of the instance that waits; null for a start. */
+    /** Returns the id of the subscribing process or case instance; null for a start event. */
     static @Nullable String instance(EventSubscription subscription) {
         return isCase(subscription) ? subscription.getScopeId() : subscription.getProcessInstanceId();
     }
 
-    /** Id of the execution or plan item instance that waits; null for a start. */
+    /** Returns the id of the subscribing execution or plan item instance; null for a start event. */
     static @Nullable String execution(EventSubscription subscription) {
         return isCase(subscription) ? subscription.getSubScopeId() : subscription.getExecutionId();
     }
 
-    /** Key and tenant of the process or case definition that a receiver is of. */
+    /** Identifies the subscription's process or case definition by key and tenant. */
     String definition(EventSubscription subscription) {
         return definition(subscription, subscription.getTenantId());
     }
@@ -178,7 +188,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                         .getKey();
     }
 
-    /** Loads what a person wants to know of a subscription. */
+    /** Loads the details of a subscription that are shown to operators. */
     Subscription details(EventSubscription subscription) {
         String instance = instance(subscription);
         return new Subscription(
@@ -204,16 +214,17 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Whether the engine would refuse to move it. A suspended definition stops starts only: its running instances go on, as
-     * elsewhere in Flowable. Loads the receiver, so that optimistic locking covers it: if it is suspended later, the commit fails.
+     * Returns whether the receiver is suspended. As elsewhere in Flowable, a suspended definition blocks only starts,
+     * not its running instances. Loads the receiver, so that optimistic locking fails the commit if it is suspended
+     * later.
      */
     boolean isSuspended(EventSubscription subscription) {
         if (isCase(subscription)) {
-            return false; // CMMN knows no suspended instances
+            return false; // Flowable does not suspend case instances
         }
         String executionId = subscription.getExecutionId();
         if (executionId != null) {
-            // Loads its process instance, too: the engine asks for that next.
+            // One query caches the execution and its process instance, which the engine reads next.
             Context.getCommandContext()
                     .getSession(DbSqlSession.class)
                     .selectList(EngineMapper.class.getName() + ".waiting", subscription);
@@ -227,7 +238,10 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return definition != null && definition.isSuspended();
     }
 
-    /** Whether it is a triggerable send-event task whose job has not run. Triggered now, it would never send its request. */
+    /**
+     * Returns whether the receiver is a triggerable send-event task whose job has not succeeded yet. Triggered now, it
+     * would never send its request.
+     */
     boolean hasUnsentRequest(EventSubscription subscription) {
         String execution = subscription.getExecutionId();
         return execution != null
@@ -247,10 +261,11 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Delivers to one receiver.
+     * Triggers one receiver, or starts an instance.
      *
-     * @return false when a unique start found its instance
-     * @throws LostRaceException when it moved on since the look-up
+     * @return false if the receiver is a unique start whose instance already exists
+     * @throws LostRaceException if another transaction has advanced the receiver, or is starting the same unique
+     *     instance
      */
     boolean deliver(EventSubscription to, EventInstance event) {
         if (execution(to) == null) {
@@ -268,8 +283,8 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Loads the receiver first, so that optimistic locking covers it. If another transaction moved the instance before, this throws.
-     * If one does so later, the commit fails.
+     * Throws a {@link LostRaceException} if another transaction has ended the subscription. Loads the receiver first,
+     * so that optimistic locking fails the commit if that happens later.
      */
     void requireStillThere(EventSubscription subscription) {
         CommandContext command = Context.getCommandContext();
@@ -277,7 +292,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 ? cases().planItemInstance(subscription.getSubScopeId())
                 : processEngineConfiguration.getExecutionEntityManager().findById(subscription.getExecutionId());
         boolean there = receiver instanceof ExecutionEntity execution
-                // The engine asks the same next, and has MyBatis' answer then.
+                // The engine runs this query next, and then hits MyBatis' cache.
                 ? command.getSession(DbSqlSession.class)
                         .selectList("selectEventSubscriptionsByExecution", execution.getId())
                         .contains(subscription)
@@ -288,7 +303,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
     }
 
-    /** Starts an instance, unless the start is a unique one and has its instance. */
+    /** Starts an instance. Returns false instead if the start is unique and its instance already exists. */
     private boolean start(EventSubscription start, EventInstance event) {
         CorrelationKey unique = uniqueKey(start, event);
         if (unique != null) {
@@ -321,9 +336,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Locks a unique start until the commit, by a row of our own. The engine gives its lock back before that, so two messages of one
-     * key in different channels would start two instances; and it takes a second connection for it. The row must be there: others would
-     * wait for one that this transaction makes, as long as the process step takes.
+     * Locks a unique start until the commit, using a lane lock row. Flowable's own lock is released before the commit,
+     * so two messages with one key in different channels would start two instances; it also needs a second connection.
+     * A missing row is not created here, because other transactions would block on it for the whole process step.
      */
     private static void lock(String start) {
         InboxMapper locks = InboxSession.of(Context.getCommandContext()).inbox();
@@ -333,7 +348,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
     }
 
-    /** What a unique start gives its instance as reference; null when it is none. */
+    /** Returns the key that a unique start stores as its instance's reference id; null if the start is not unique. */
     private @Nullable CorrelationKey uniqueKey(EventSubscription start, EventInstance event) {
         return isUniqueStart(start) ? wholeKey(event) : null;
     }
@@ -348,14 +363,14 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured);
     }
 
-    /** Id of the definition that the instance of a unique start has; null when none is running. */
+    /** Returns the definition id of the running instance of a unique start; null if none is running. */
     private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique) {
         String running = runningWithReference(start, event, unique);
         Collection<EventPayloadInstance> present = MessageKeys.present(event);
         if (running != null || present.size() == unique.getParameterInstances().size()) {
             return running;
         }
-        // Instances that release 9ca2565 started have a reference without the blank parts.
+        // Instances started by earlier releases have a reference id without the blank parameters.
         return runningWithReference(start, event, new CorrelationKey(generateCorrelationKey(present), present));
     }
 
@@ -377,13 +392,18 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 .orElse(null);
     }
 
-    /** The tenant whose instance a start makes; empty for none. */
+    /**
+     * Returns the tenant of the instance that a start creates: the event's, or else the subscription's; empty for none.
+     */
     static String tenant(EventSubscription start, EventInstance event) {
         String tenant = Strings.isNullOrEmpty(event.getTenantId()) ? start.getTenantId() : event.getTenantId();
         return Strings.nullToEmpty(tenant);
     }
 
-    /** Narrows a query, or a start, to a tenant; an event without one is for all. */
+    /**
+     * Sets the tenant on a query or instance builder, unless it is empty: an event without a tenant reaches all
+     * tenants.
+     */
     static void ofTenant(@Nullable String tenantId, Consumer<String> query) {
         if (!Strings.isNullOrEmpty(tenantId)) {
             query.accept(tenantId);
@@ -391,8 +411,8 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Whether a unique start has its instance already, and that one can receive the event later on: then the message is for the
-     * instance, and waits.
+     * Returns whether a unique start's instance is running and may receive the event later. The message then waits for
+     * that instance.
      */
     boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
         CorrelationKey unique = uniqueKey(subscription, event);
@@ -400,17 +420,20 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return running != null && mayReceive(subscription, running, event);
     }
 
-    /** As far as the definition of the instance tells, at any time; not what a call activity of it starts. */
+    /**
+     * Returns whether any element of the definition can receive the event, wherever the instance is now. Called
+     * processes are not inspected.
+     */
     private boolean mayReceive(EventSubscription start, String definitionId, EventInstance event) {
         Stream<@Nullable String> awaited = isCase(start)
                 ? cases().awaitedEvents(definitionId)
                 : ProcessDefinitionUtil.getProcess(definitionId).findFlowElementsOfType(FlowElement.class).stream()
                         .map(Receivers::awaitedEvent);
-        // Only the instance can read an expression.
+        // An event type with an expression may match: only the instance can evaluate it.
         return awaited.anyMatch(type -> type != null && (type.equals(event.getEventKey()) || type.contains("{")));
     }
 
-    /** The event that a token waits for at this element of a process; null when it waits for none. */
+    /** Returns the key of the event that a token waits for at this BPMN element; null if there is none. */
     private static @Nullable String awaitedEvent(FlowElement element) {
         if (element instanceof SendEventServiceTask task) {
             String answer = task.getTriggerEventType();

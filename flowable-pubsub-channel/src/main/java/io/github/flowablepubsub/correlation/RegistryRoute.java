@@ -12,10 +12,13 @@ import org.flowable.eventregistry.impl.consumer.CorrelationKey;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
-/** To the event registry's subscriptions: the model names an event type. */
+/** Routes an event to the event registry subscriptions of BPMN and CMMN models that name its event type. */
 final class RegistryRoute extends Route {
 
-    /** More mean more than a thousand keys in one query: every subset is one. */
+    /**
+     * The most correlation parameters per event. Each subset is a key in one query, so ten already make about a
+     * thousand.
+     */
     static final int MAX_PARAMETERS = 10;
 
     private boolean forRunningInstance;
@@ -42,7 +45,7 @@ final class RegistryRoute extends Route {
                 && MessageKeys.present(event).isEmpty()
                 && found.stream().anyMatch(receivers::isUniqueStart);
         if (uniqueStartWithoutKey) {
-            return List.of(); // all receivers or none
+            return List.of(); // the unique start can't take it, and delivery is all or nothing
         }
         List<EventSubscription> now = found.stream()
                 .filter(subscription -> !receivers.isForRunningInstance(subscription, event))

@@ -7,7 +7,7 @@ import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
-/** The way of one event to its receivers, look-up and delivery taken apart. Used inside an engine command only. */
+/** Finds and triggers the receivers of one event, in separate steps. Use it only inside an engine command. */
 abstract class Route {
 
     final Receivers receivers;
@@ -22,18 +22,18 @@ abstract class Route {
         this.parameters = parameters;
     }
 
-    /** Why it can't be looked up at all; null when it can. */
+    /** Returns why the event can't be correlated at all; null if it can. */
     abstract @Nullable String obstacle();
 
-    /** Everything that could receive it: waiting executions and start events. */
+    /** Finds all subscriptions that could receive the event, including start events. */
     abstract List<EventSubscription> find();
 
-    /** What becomes of it when {@link #find} has found nobody. */
+    /** Returns the outcome for the event when {@link #find} has found no subscription. */
     abstract Outcome.Undelivered noMatch();
 
-    /** What it waits for until there is a receiver, or until all are active. */
+    /** Returns the keys that wake the message when a receiver appears or is activated. */
     abstract MatchKeys awaited();
 
-    /** As {@link Receivers#deliver}. */
+    /** Triggers one receiver or starts an instance. Returns false for a unique start whose instance already exists. */
     abstract boolean deliver(EventSubscription to);
 }

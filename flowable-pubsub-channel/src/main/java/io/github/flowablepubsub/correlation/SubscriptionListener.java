@@ -21,28 +21,29 @@ import org.flowable.job.api.Job;
 import org.flowable.variable.api.event.FlowableVariableEvent;
 
 /**
- * The engine's half of guarantee "no missed wake-up": tells what messages may wait for, after its transaction committed. It never
- * writes in the user's thread: neither its time nor its connection nor a failure of ours is the user's.
+ * Reports engine changes that may wake waiting messages, after their transaction has committed. This is the engine's
+ * part of the guarantee "no missed wake-up". It never writes on the application's thread, so it costs the application
+ * no time or connection and can't fail its transaction.
  */
 @Internal
 public final class SubscriptionListener extends AbstractFlowableEventListener {
 
     public enum Kind {
-        /** A subscription, or the end of the instance that kept a unique start from being one. */
+        /** A subscription was created, or an instance ended that blocked a unique start. */
         SUBSCRIPTION,
-        /** The activation of a suspended execution, or the end of the job that sends its request. */
+        /** A suspended execution was activated, or the job that sends its request ended. */
         EXECUTION,
-        /** The activation of a suspended process definition, or a new message start event of it. */
+        /** A suspended process definition was activated, or its message start event was registered. */
         DEFINITION,
-        /** The subscription of a plain BPMN message of an instance, or a process variable that messages are found by. */
+        /** An instance subscribed to a plain BPMN message, was activated, or set a correlation variable. */
         INSTANCE
     }
 
     /**
-     * What was committed, and may end the wait of messages.
+     * A committed engine change that may wake waiting messages.
      *
-     * @param id of the execution, definition or instance; the event's key of a subscription
-     * @param configuration of a subscription: hash of its correlation, or {@link MatchKeys#ANY}
+     * @param id the id of the execution, definition or instance; for a subscription, its event key
+     * @param configuration a subscription's correlation hash or {@link MatchKeys#ANY}; empty for other kinds
      */
     public record Change(Kind kind, String id, String configuration) {
         Change(Kind kind, String id) {
@@ -54,15 +55,18 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
     private final Predicate<String> correlates;
 
     /**
-     * @param target hears of changes, in the committing thread; must neither block nor throw
-     * @param correlates whether messages are found by a process variable of this name; asked for every variable that is set
+     * Creates a listener that reports to the target.
+     *
+     * @param target receives the changes on the committing thread; must neither block nor throw
+     * @param correlates tests whether a process variable name is used for correlation; called for every variable that
+     *     is set
      */
     public SubscriptionListener(Consumer<Change> target, Predicate<String> correlates) {
         this.target = target;
         this.correlates = correlates;
     }
 
-    /** The events to register it for. */
+    /** Returns the engine event types to register this listener for. */
     public static FlowableEventType[] types() {
         return new FlowableEventType[] {
             FlowableEngineEventType.ENTITY_CREATED,
@@ -104,7 +108,10 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         AfterCommit.run(() -> target.accept(change));
     }
 
-    /** What waited for an instance that a unique start has made may start the next one. */
+    /**
+     * Reports the end of a send job, which unblocks its reply, and of a unique instance, which lets a waiting message
+     * start the next one.
+     */
     private void onDeleted(Object entity) {
         if (entity instanceof Job job
                 && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType())
@@ -135,7 +142,7 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         }
     }
 
-    /** Of the instance itself, as no other counts. */
+    /** Reports a change of a correlation variable. Only variables of the process instance count, not local ones. */
     private void onVariable(FlowableVariableEvent variable) {
         String instance = variable.getProcessInstanceId();
         if (instance != null

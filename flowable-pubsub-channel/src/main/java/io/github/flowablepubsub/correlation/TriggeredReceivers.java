@@ -8,7 +8,10 @@ import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventsubscription.api.EventSubscription;
 
-/** Names the instance that a delivery has just triggered or started. It reads only the entity cache, and runs no statement. */
+/**
+ * Identifies the instances that a delivery has just triggered or started. It reads only the entity cache, and runs no
+ * SQL.
+ */
 final class TriggeredReceivers {
     private TriggeredReceivers() {}
 

@@ -1,8 +1,9 @@
 /**
- * From a stored message to moved process instances: look up, choose, deliver; and the wake-up when a subscription commits.
+ * Correlates a stored message with process and case instances: finds the matching subscriptions, selects the receivers
+ * and triggers them. It also reports committed subscriptions, which wake waiting messages.
  *
- * <p>Comes in: a message and its channel. Goes out: an outcome, or an exception that rolls everything back. Must not
- * know: lanes, threads, retries.
+ * <p>It takes a message and its channel, and returns an outcome or throws an exception that rolls everything back. It
+ * must not depend on message ordering, threads or retries.
  */
 @NullMarked
 package io.github.flowablepubsub.correlation;

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record ErrorText(String summary, String details) {
 
-    /** Reserved: {@link #stored()} removes it from the summary. */
+    /** Separates the summary from the details. {@link #stored()} replaces its bar character in the summary. */
     static final String SEPARATOR = " ‖ ";
 
-    /** Only in rows that earlier releases wrote. */
+    /** The separator between summary and details in rows that earlier releases wrote. */
     private static final String LEGACY_SEPARATOR = ". Messages of the exceptions: ";
 
     /** Reads a stored error. Text of unknown origin counts as details. */

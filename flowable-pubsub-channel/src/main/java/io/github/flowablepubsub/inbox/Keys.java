@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and texts in the form that the columns hold. Values come from foreign messages: of any length, with characters
- * that a database refuses. A key that does not fit as it is keeps a readable beginning and gets the hash of the
- * whole, so that different keys stay different.
+ * Converts keys to a form that the database columns can hold. Keys come from external messages, so they may have any
+ * length and contain characters that a database refuses. Such a key is stored as a readable prefix plus the hash of the
+ * whole key, so that different keys stay different.
  */
 @Internal
 public final class Keys {
@@ -20,7 +20,7 @@ public final class Keys {
     /** Length of the key columns, in characters. */
     public static final int MAX_LENGTH = 255;
 
-    /** Length of order and event keys: with it the indexes fit into every database. */
+    /** The length of order and event keys, short enough for the index size limit of every supported database. */
     public static final int MAX_INDEXED_LENGTH = 100;
 
     private static final int HASH_LENGTH = 65;
@@ -28,9 +28,9 @@ public final class Keys {
     private Keys() {}
 
     /**
-     * Readable correlation key: the value alone when there is one parameter, else {@code a=1,b=2} sorted by name.
+     * Returns a readable correlation key: the value of a single parameter, otherwise {@code a=1,b=2} sorted by name.
      *
-     * @return null when there are no parameters
+     * @return null if there are no parameters
      */
     public static @Nullable String correlationKey(Map<String, ?> parameters) {
         if (parameters.isEmpty()) {
@@ -46,12 +46,12 @@ public final class Keys {
         return indexed("#" + messageId);
     }
 
-    /** A key as a key column can hold it. */
+    /** Returns the key in a storable form of at most {@link #MAX_LENGTH} characters. */
     public static String column(String key) {
         return column(key, MAX_LENGTH);
     }
 
-    /** An order or event key as the columns for these can hold it. */
+    /** Returns an order or event key in a storable form of at most {@link #MAX_INDEXED_LENGTH} characters. */
     public static String indexed(String key) {
         return column(key, MAX_INDEXED_LENGTH);
     }
@@ -62,10 +62,10 @@ public final class Keys {
             return key;
         }
         String begin = readable.substring(0, Math.min(maxLength - HASH_LENGTH, readable.length()));
-        return Texts.storable(begin) + "#" + sha256(chars(key)); // the cut may have left half of a character
+        return Texts.storable(begin) + "#" + sha256(chars(key)); // the cut may have split a surrogate pair
     }
 
-    /** All characters as they are; an encoding would make lone surrogates equal. */
+    /** Returns the key's raw UTF-16 code units. A charset encoder would map all lone surrogates to the same bytes. */
     private static byte[] chars(String key) {
         ByteBuffer bytes = ByteBuffer.allocate(2 * key.length());
         bytes.asCharBuffer().put(key);

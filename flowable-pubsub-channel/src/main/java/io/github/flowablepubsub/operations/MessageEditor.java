@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks and previews new content for a parked or waiting message, and writes it with its keys. */
 @Internal
 public final class MessageEditor {
-    /** Pub/Sub's own limit. */
+    /** Pub/Sub's message size limit, which also applies to edited messages. */
     private static final int MAX_BYTES = 10_000_000;
 
     private static final int MAX_RECEIVERS = 10;
@@ -81,10 +81,11 @@ public final class MessageEditor {
     }
 
     /**
-     * Writes the content and its keys, under the lock of the row's lane.
+     * Writes a row's edited content and its new keys. Requires the lock of the row's lane.
      *
-     * @param refusal makes the exception for an edit that is refused
-     * @return the change that discards or parks the message because of its new deduplication key; null if it is to be delivered
+     * @param refusal creates the exception for an edit that is refused
+     * @return the change that discards or parks the message because of its new deduplication key; null if it is to be
+     *     delivered
      */
     @Nullable
     RowChange apply(

@@ -43,19 +43,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes single messages as operators want it: tries one again, discards it, parks it, or delivers it to a receiver that they have
- * chosen. Each is a transaction of its own, and changes a message only if it still is as the operator saw it. One that is open or
- * waits is changed under the lock of its lane only, so never while it is in work. Thread safe.
+ * Applies an operator's action to one message: retry, edit, discard, park, or deliver to a chosen receiver. Each action
+ * is its own transaction, and applies only if the message is unchanged since the operator saw it. An open or waiting
+ * message is changed under its lane's lock, and so never during its delivery. Thread safe.
  */
 @Internal
 public final class MessageRepair {
 
-    /** How long a single change waits for messages of the same key that are in work. */
+    /** How long an action on a single message waits for running deliveries of the same key. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
 
-    /** As the relay has: a process whose own step violates a key is not run over and over. */
+    /**
+     * The most attempts that may lose a race, as in the relay. A process step that itself violates a unique key looks
+     * like a race, and must not be rerun endlessly.
+     */
     private static final int MAX_TRIES = 3;
 
     private static final Duration PAUSE = Duration.ofMillis(25);
@@ -84,12 +87,15 @@ public final class MessageRepair {
         this.relay = relay;
     }
 
-    /** Opens a row as if it were new. What it waited for, or failed with, stays to be read until it is looked up. */
+    /**
+     * Returns the change that reopens a row and makes it due now. Its reason and error stay visible until the next
+     * attempt.
+     */
     static RowChange opened(InboxMessage row) {
         return RowChange.open(Reason.named(row.reason()), row.now(), row.expiresAt(), null);
     }
 
-    /** Discards a row. Its reason stays. */
+    /** Returns the change that discards a row and keeps its reason. */
     static RowChange discarded(InboxMessage row, @Nullable String error) {
         return RowChange.discarded(Reason.named(row.reason()), error);
     }
@@ -119,15 +125,15 @@ public final class MessageRepair {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.EDIT, actor, why);
         String by = action.actor();
         Work edited = (session, row) -> {
-            // The guarded change comes first: it locks the row against a wake-up or another operator.
-            // The message gets a full time to live, which one that keeps the reason HELD_BACK would not.
+            // The guarded update comes first: it locks the row against a wake-up or another operator. HELD_BACK is
+            // dropped, because with that reason the message would not get a full time to live.
             Reason reason = row.heldBack() ? null : Reason.named(row.reason());
             write(session, row, RowChange.open(reason, row.now(), null, null), by);
             RowChange rejection = editor.apply(session, row, content, problem -> refused(row, problem));
             if (rejection != null) {
                 write(session, current(session, row), rejection, by);
             }
-            // Filed under the corrected key, so that the order still shows the edit when the row is gone.
+            // Audit under the corrected key, so that the timeline still shows the edit after the row is deleted.
             InboxMessage after = current(session, row);
             String detail = formerState(row) + ", key " + Objects.requireNonNullElse(row.correlationKey(), "unknown");
             action.audit(session, ActionMapper.Subject.of(after, null), detail);
@@ -166,7 +172,7 @@ public final class MessageRepair {
             if (row.state() == MessageState.PARKED) {
                 throw refused(row, "It is parked already");
             }
-            // Its reason is lost, and with it the note that the error may quote the body.
+            // Parking replaces the reason, which marks whether the error may quote the body, so drop such details now.
             String error = error("Parked by hand: " + reason, Reason.withoutPayload(row.reason(), row.error()));
             return RowChange.parked(Reason.PARKED_BY_OPERATOR, error);
         };
@@ -176,7 +182,7 @@ public final class MessageRepair {
         });
     }
 
-    /** Delivers a parked message to this receiver alone, by the id of its execution or instance. */
+    /** Delivers a parked message to one receiver only, given by its execution or instance id. */
     RepairResult deliver(Seen seen, String receiver, String actor, @Nullable String why) {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.DELIVER, actor, why);
         String by = action.actor();
@@ -221,7 +227,7 @@ public final class MessageRepair {
                 row.reason() == null ? "" : " " + Texts.printable(row.reason()));
     }
 
-    /** Null when its body was cleared. */
+    /** Loads the row's message; returns null if its body was cleared or the row was deleted. */
     private static @Nullable Incoming incoming(InboxSession session, InboxMessage row) {
         InboxContent content = session.operators().content(row.id());
         return row.cleared() || content == null
@@ -229,7 +235,7 @@ public final class MessageRepair {
                 : content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
     }
 
-    /** Finds who waits for a parked message now. */
+    /** Returns the waiting receivers that an operator can deliver a parked message to. */
     List<Subscription> candidates(long id) {
         try {
             return transactions.call(session -> candidates(session, id));
@@ -252,12 +258,12 @@ public final class MessageRepair {
         return channel == null || message == null ? List.of() : correlator.candidates(channel, message);
     }
 
-    /** Decides within the transaction what becomes of a message; may refuse it. */
+    /** Computes the change to a row within the transaction. Throws a {@link NotDoneException} to refuse the action. */
     private interface Operation {
         RowChange of(InboxSession session, InboxMessage row);
     }
 
-    /** Rolls back what the transaction has done so far. */
+    /** Aborts an action: rolls back its transaction and carries the result for the operator. */
     private static final class NotDoneException extends FlowableException {
         private static final long serialVersionUID = 1L;
         private final transient RepairResult result;
@@ -273,15 +279,15 @@ public final class MessageRepair {
         return new NotDoneException(new Refused(row.id(), why));
     }
 
-    /** A row as it was, and the state and lane that it has now. */
+    /** A row before an action, and its state and lane afterwards. */
     private record Changed(InboxMessage before, MessageState state, Lane lane) {}
 
-    /** Writes a change and its audit entry; may refuse it. */
+    /** Writes a row's change and its audit entry. Throws a {@link NotDoneException} to refuse the action. */
     private interface Work {
         Changed apply(InboxSession session, InboxMessage row);
     }
 
-    /** Makes one change of state. After the commit, the consumer gets the row as it was. */
+    /** Applies and audits one state change. After the commit, {@code committed} receives the row as it was before. */
     private RepairResult change(
             Seen seen,
             Duration patience,
@@ -323,14 +329,14 @@ public final class MessageRepair {
             } catch (NotReceivingException e) {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
-                // Another node can make the lane's lock row at the same moment.
+                // A duplicate key is a race too: another node may create the lane's lock row concurrently.
                 boolean race = classifier.isWorthAnotherTry(failure) || DatabaseFailures.isDuplicateKey(failure);
                 if (!race || ++races == MAX_TRIES) {
                     return failed(seen, failure);
                 }
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
-            // The first try may only have made the lane's lock row.
+            // Always allow a second attempt: the first may only have created the lane's lock row.
         } while ((++tries == 1 || System.nanoTime() < deadline)
                 && !Thread.currentThread().isInterrupted());
         return new Busy(
@@ -339,13 +345,18 @@ public final class MessageRepair {
                         + patience.toMillis() + " ms");
     }
 
-    /** Only a delivery runs the application's code, which may fail after the commit. */
+    /**
+     * Returns whether a delivery was committed despite a failure. Other actions need no such check, because only a
+     * delivery runs process steps, whose callbacks may fail after the commit.
+     */
     private static boolean isDelivered(InboxSession session, Changed changed) {
         InboxMessage now = session.operators().message(changed.before().id());
         return changed.state() == MessageState.DONE && now != null && now.state() == MessageState.DONE;
     }
 
-    /** Returns null when the lane is locked. */
+    /**
+     * Runs the work if the row is unchanged since the operator saw it. Returns null if its lane could not be locked.
+     */
     private static @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
@@ -400,7 +411,9 @@ public final class MessageRepair {
         return Texts.storable(before == null ? text : text + ". Before: " + before, MAX_ERROR);
     }
 
-    /** Adds the operator's words to the part of the row's error that everybody may read. */
+    /**
+     * Prepends the operator's text to the summary of the row's error, which is the part that every operator may read.
+     */
     private static String prefixedError(String text, InboxMessage row) {
         ErrorText before = ErrorText.parse(row.reason(), row.error());
         String summary = error(text, Strings.emptyToNull(before.summary()));

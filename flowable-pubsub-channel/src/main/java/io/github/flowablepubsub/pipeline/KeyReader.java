@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys of one message, as often as that takes. The channel's filter is asked until it has answered once.
+ * Reads the keys of one message, repeatedly if necessary. The channel's filter is called only until it gives a verdict.
  *
- * <p>A row has an event key only if the filter has passed its message. That is how the verdict reaches the delivery.
+ * <p>A row has an event key only if the filter accepted its message. The delivery relies on this to know the verdict.
  */
 @Internal
 public final class KeyReader {
@@ -25,20 +25,24 @@ public final class KeyReader {
     private @Nullable String retainedAs;
     private boolean filtered;
 
-    /** Takes the event key of the message's row; null if it has none, or no row yet */
+    /**
+     * Creates a key reader for one message.
+     *
+     * @param eventKey the event key of the message's row; null if it has none, or is not stored yet
+     */
     public KeyReader(MessageReader reader, @Nullable String eventKey) {
         this.reader = reader;
         this.retainedAs = eventKey;
     }
 
     /**
-     * What a row is found and compared by.
+     * The result of reading a message, with the keys by which its row is correlated, ordered and deduplicated.
      *
      * @param headers the header fields that count for deduplication
      */
     public record Result(ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
 
-        /** The row for a message with these keys. */
+        /** Builds the inbox row for a message with these keys. */
         public NewMessage row(
                 ChannelId channel,
                 Incoming message,
@@ -67,7 +71,7 @@ public final class KeyReader {
         return new MessageStore.KeyPolicy(policy.window(), policy.onConflict() == ChannelPolicy.OnConflict.IGNORE);
     }
 
-    /** Reads the message; its Pub/Sub ordering key is empty if it has none. */
+    /** Reads the message and derives its keys. Pass an empty {@code orderingKey} if it has no Pub/Sub ordering key. */
     public Result read(RegisteredChannel channel, Incoming message, String orderingKey) {
         ReadResult reading;
         if (filtered) {
@@ -81,7 +85,7 @@ public final class KeyReader {
         return result(channel, message, orderingKey, reading);
     }
 
-    /** The keys that need no reading of the body. */
+    /** Returns only the keys that can be derived without reading the message's body. */
     public Result unread(RegisteredChannel channel, Incoming message, String orderingKey) {
         return result(
                 channel, message, orderingKey, filtered ? new ReadResult.Filtered() : new ReadResult.Unreadable(""));
@@ -97,7 +101,10 @@ public final class KeyReader {
         return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading));
     }
 
-    /** Attributes that the event definition asks for. Others, such as a trace context, differ each time; so does metadata. */
+    /**
+     * Returns the header fields that count for deduplication: those that the event definition declares, except
+     * metadata. Metadata and other attributes, such as a trace context, differ between copies.
+     */
     private static String headers(RegisteredChannel channel, ReadResult reading) {
         return !(reading instanceof ReadResult.Events read)
                 ? ""

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public interface ActionMapper {
 
-    /** What an audit entry is about. */
+    /** The channel, message and process instance that an audit entry refers to. */
     record Subject(
             ChannelId channel,
             @Nullable Long row,
@@ -35,7 +35,7 @@ public interface ActionMapper {
 
     int audit(Subject subject, String action, @Nullable String actor, @Nullable String why, @Nullable String detail);
 
-    /** Newest first. */
+    /** Returns a page of audit entries with ids below {@code before}, newest first. */
     List<AuditEntry> auditPage(long before, int limit);
 
     /** Indexed columns of the audit trail. */
@@ -54,22 +54,22 @@ public interface ActionMapper {
 
     List<ChannelPause> pauses();
 
-    /** A null scope resumes the channel. Its row stays, for {@link #pauseChangedAt}. */
+    /** Sets a channel's pause scope; null resumes the channel. Its row is kept for {@link #pauseChangedAt}. */
     int updatePause(ChannelId channel, @Nullable String scope, String actor, @Nullable String why);
 
     int insertPause(ChannelId channel, String scope, String actor, @Nullable String why);
 
-    /** When the channel was last paused or resumed. */
+    /** Returns when the channel was last paused or resumed; null if it never was. */
     @Nullable
     OffsetDateTime pauseChangedAt(ChannelId channel);
 
-    /** Does nothing if the message has been edited before. */
+    /** Saves a message's original content and deduplication key before its first edit. Does nothing on later edits. */
     int keepOriginal(long id, byte[] body);
 
     @Nullable
     InboxContent original(long id);
 
-    /** The deduplication keys that a row holds for its present and its original content, and the hash of the present one. */
+    /** A row's deduplication keys for its current and its original content, and the hash of its current body. */
     record DedupKeys(Long id, @Nullable String current, @Nullable String original, String bodyHash) {}
 
     DedupKeys dedupKeys(long id);
@@ -77,6 +77,6 @@ public interface ActionMapper {
     /** Replaces the content of a row, and leaves it without a deduplication key. */
     int edit(long id, NewMessage message);
 
-    /** The deduplication keys that edited messages hold for their originals. */
+    /** Returns the deduplication keys that these messages hold for their content from before the first edit. */
     List<CleanupMapper.Finished> originalKeys(Collection<Long> ids);
 }

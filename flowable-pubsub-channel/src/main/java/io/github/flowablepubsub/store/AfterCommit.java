@@ -9,8 +9,8 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 
 /**
- * Work that runs once the engine's transaction has committed. On a plain engine it is a close listener: Flowable's transaction listeners
- * take a second connection while the first is still held, which deadlocks a small pool.
+ * Work that runs once the engine's transaction has committed. On a plain engine it is a close listener: Flowable's
+ * transaction listeners take a second connection while the first is still held, which deadlocks a small pool.
  */
 @Internal
 public final class AfterCommit implements CommandContextCloseListener {
@@ -22,7 +22,10 @@ public final class AfterCommit implements CommandContextCloseListener {
         this.work = work;
     }
 
-    /** Runs the work after the current command's commit, on its thread; at once without a transaction. The work must not throw. */
+    /**
+     * Runs the work after the current command's commit, on its thread; at once without a transaction. The work must not
+     * throw.
+     */
     public static void run(Runnable work) {
         TransactionContext transaction = Context.getTransactionContext();
         if (transaction == null) {

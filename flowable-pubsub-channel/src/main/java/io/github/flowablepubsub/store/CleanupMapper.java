@@ -7,43 +7,53 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The statements that keep the tables small. They lock only what nobody else holds. The SQL is in {@code CleanupMapper.xml}. */
+/**
+ * Statements that clear and delete finished messages and idle lanes. They skip rows that another transaction has
+ * locked. The SQL is in {@code CleanupMapper.xml}.
+ */
 @Internal
 public interface CleanupMapper {
 
     /**
-     * Finds the rows of a channel that were finished longest ago, and at least so many microseconds: those whose body was cleared
-     * (1), or the others (0).
+     * Finds a channel's rows that were finished at least {@code micros} microseconds ago, oldest first.
+     *
+     * @param cleared 1 for rows whose body was cleared, 0 for rows that still have it
      */
     List<Long> finished(ChannelId channel, int cleared, long micros, int limit);
 
-    /** After how many microseconds the finished rows of a channel lose their body, and are removed. */
+    /**
+     * A channel's retention periods, in microseconds since a row was finished: for rows that still have their body, and
+     * for cleared rows.
+     */
     record Ages(ChannelId channel, long withBody, long cleared) {}
 
-    /** Finds those of these channels that have a row to clear or to remove. */
+    /** Returns the given channels that have a row to clear or to delete. */
     List<ChannelId> dueForRetention(List<Ages> channels);
 
     record Finished(Long id, String messageId, @Nullable String dedupKey) {}
 
-    /** Locks those of these rows that are finished and that nobody else holds; one that was opened again is not among them. */
+    /** Locks the given rows if they are still finished. Skips rows that were reopened or are locked elsewhere. */
     List<Finished> lockFinished(Collection<Long> ids);
 
-    /** Reads those of these messages that still have their bodies. */
+    /** Reads the given messages, except those whose body was cleared. */
     List<InboxMessage> uncleared(Collection<Long> ids);
 
-    /** Clears bodies, attributes, and errors, which may quote them, of rows that are locked. */
+    /** Clears the body and attributes of locked rows, and their error text, which may quote both. */
     int clear(Collection<Long> ids);
 
     int remove(Collection<Long> ids);
 
     record LockRow(String orderKey, Boolean idle) {}
 
-    /** Reads lock rows of a channel in key order; idle are those that are so old and have no message that is open or waits. */
+    /**
+     * Reads a page of a channel's lane lock rows in key order. A lane is idle if its lock row is at least
+     * {@code micros} microseconds old and it has no open or waiting message.
+     */
     List<LockRow> lockRows(ChannelId channel, String after, long micros, int limit);
 
-    /** Locks those of these lanes that nobody else holds. */
+    /** Locks the given lanes, skipping those that are locked elsewhere. Returns the order keys that it locked. */
     List<String> lockLanes(ChannelId channel, Collection<String> orderKeys);
 
-    /** Removes lock rows; whoever needs one again makes it. */
+    /** Deletes the lock rows of these lanes. They are recreated on demand. */
     int removeLanes(ChannelId channel, Collection<String> orderKeys);
 }

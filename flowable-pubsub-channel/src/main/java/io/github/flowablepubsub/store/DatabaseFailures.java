@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * What a failure says of the database. It is judged along its cause chain, since Flowable wraps what the database says in
+ * Classifies database failures. It inspects the whole cause chain, because Flowable wraps SQL exceptions in
  * {@code FlowableException}.
  */
 @Internal
 public final class DatabaseFailures {
 
-    /** What to do when {@link #breaksConnection}. */
+    /** The advice for operators when a statement repeatedly breaks the connection; see {@link #breaksConnection}. */
     public static final String TOO_LARGE =
             "The database ends the connection over this statement, which may be too large."
                     + " With MariaDB and MySQL set max_allowed_packet to 32 MB or more";
@@ -25,7 +25,10 @@ public final class DatabaseFailures {
     /** SQLStates of a connection that could not be established. */
     private static final Set<String> NOT_CONNECTED = Set.of("08001", "08004");
 
-    /** None; or missing table, column or right (42), database (3D), schema (3F), login (28), connection (08). */
+    /**
+     * Matches an empty SQLState, and those for a missing table, column or privilege (42), database (3D) or schema (3F),
+     * a refused login (28) and a failed connection (08).
+     */
     private static final String DATABASES_FAULT = ".?|(42|3D|3F|28|08).*";
 
     private static final int MAX_SUMMARY = 300;
@@ -38,7 +41,10 @@ public final class DatabaseFailures {
         return FailureRule.sqlState(link);
     }
 
-    /** Says whose fault it is. The innermost cause that is not {@code PROCESS} decides; one that no row names is {@code PROCESS}. */
+    /**
+     * Classifies a failure by its innermost cause that is not of kind {@code PROCESS}. A failure that matches no
+     * {@link FailureRule}, or that {@link #breaksConnection}, is {@code PROCESS}.
+     */
     public static FailureKind kind(Throwable failure) {
         FailureKind kind = FailureKind.PROCESS;
         if (!breaksConnection(failure)) {
@@ -59,7 +65,7 @@ public final class DatabaseFailures {
                 .orElse(orElse);
     }
 
-    /** A pool that has no connection says so in words of its own, without an SQLState. */
+    /** Detects an exhausted connection pool, which throws an {@code SQLException} without an SQLState. */
     private static boolean isOfPool(Throwable link) {
         return link instanceof SQLException && state(link).isEmpty() && isFromConnecting(link);
     }
@@ -72,27 +78,28 @@ public final class DatabaseFailures {
     }
 
     /**
-     * Whether the connection broke in the middle of a statement. MariaDB and MySQL do so when one is larger than
-     * {@code max_allowed_packet}, and seldom get to say why. A connection that is killed looks the same, so whoever asks tries
-     * again first.
+     * Returns whether the connection broke during a statement. MariaDB and MySQL close it when a statement exceeds
+     * {@code max_allowed_packet}, often without an error message. A killed connection looks the same, so callers retry
+     * before they blame the statement.
      */
     public static boolean breaksConnection(Throwable failure) {
         if (Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
-            return false; // no statement was sent
+            return false; // connecting failed, so no statement was sent
         }
         return Causes.chain(failure).stream().anyMatch(link -> {
             Throwable cause = link.getCause();
             return link instanceof SQLException
                     && (String.valueOf(link.getMessage()).contains("max_allowed_packet")
                             || cause instanceof EOFException
-                            // not its subclasses: they are of connections that can't be opened
+                            // Subclasses of SocketException mean that the connection could not be opened.
                             || (cause != null && cause.getClass() == SocketException.class));
         });
     }
 
     /**
-     * Whether it is the database, not the message: also a missing table or right, a wrong database or login, and failures
-     * of connection pools, which come without an SQLState. For statements of our own, which are right.
+     * Returns whether the database caused the failure rather than the message. This includes a missing table or
+     * privilege, a wrong database or login, and connection pool failures, which have no SQLState. Use it only for the
+     * plugin's own statements, whose SQL is known to be valid.
      */
     public static boolean isDatabasesFault(Throwable failure) {
         return kind(failure) != FailureKind.PROCESS
@@ -118,8 +125,9 @@ public final class DatabaseFailures {
     }
 
     /**
-     * What failed, for a log line: innermost type, SQLState and the first line of its message, unless that may quote a value of
-     * ours. MyBatis adds the whole statement, hundreds of rows long, and databases add lines with values.
+     * Summarizes a failure for the log: the root cause's type, its SQLState and, unless it may quote message data, the
+     * first line of its text. The rest is omitted because MyBatis appends the whole statement, which can have hundreds
+     * of rows, and databases append lines with values.
      */
     public static String summary(Throwable failure) {
         Throwable innermost = Causes.root(failure);
@@ -129,7 +137,10 @@ public final class DatabaseFailures {
         return mayQuote(innermost) ? name : name + ": " + Texts.storable(message, MAX_SUMMARY);
     }
 
-    /** All but what networks say, and databases about something else than values (22), constraints (23) or without a state (HY). */
+    /**
+     * Returns whether an exception's text may quote message data. Network, memory and class loading errors do not. SQL
+     * errors may if they concern values (22) or constraints (23), or have a generic SQLState (HY).
+     */
     private static boolean mayQuote(Throwable failure) {
         if (failure instanceof SQLException) {
             return state(failure).matches("(22|23|HY).*");

@@ -9,42 +9,54 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the engine's own tables where its services can't answer: subscriptions, process variables and dead-letter jobs, as last
- * committed. Changes nothing there. Used inside an engine command; the SQL is in {@code EngineMapper.xml}.
+ * Queries the engine's own tables for what its services can't answer: the last committed subscriptions, process
+ * variables and dead-letter jobs. It never writes to them. Use it inside an engine command; the SQL is in
+ * {@code EngineMapper.xml}.
  */
 @Internal
 public interface EngineMapper {
 
     // ---- subscriptions
 
-    /** Counts this subscription: one if it is still there. */
+    /** Returns 1 if the event subscription still exists, otherwise 0. */
     int stillThere(String subscriptionId);
 
-    /** Finds the jobs that have yet to send the event of this execution, in whatever state. */
+    /** Finds the ids of an execution's unfinished send-event jobs, in all of the engine's job tables. */
     List<String> sendJobs(String executionId);
 
-    /** Finds those of these configurations that several subscriptions of this event have. */
+    /** Returns the given correlation hashes that more than one subscription to this event has. */
     List<String> shared(String eventKey, Collection<String> configurations);
 
-    /** Finds subscriptions with this event and configuration, which compete for the same messages; any of them up to the limit. */
+    /**
+     * Finds subscriptions that compete for the same messages because they share this event and correlation hash.
+     * Returns an arbitrary selection, up to the limit.
+     */
     List<Subscription> twins(String eventKey, String configuration, int limit);
 
-    /** Finds some of the process and case definitions that a message of this one's event starts. */
+    /** Finds the ids of up to five process and case definitions that the message's event starts. */
     List<String> startedBy(InboxMessage message);
 
-    /** Finds what these executions wait for; the configuration is {@code *} where it is every message of an event. */
+    /**
+     * Finds the match keys of these executions' subscriptions. A subscription without correlation has the configuration
+     * {@code *}.
+     */
     List<MatchKey> subscribed(Collection<String> executionIds);
 
-    /** Finds what the start events of these process definitions wait for. */
+    /** Finds the match keys of the start event subscriptions of these process definitions. */
     List<MatchKey> subscribedStarts(Collection<String> definitionIds);
 
-    /** Tells when an event or channel was deployed last, by the clock of the node that did it; null when none was. */
+    /**
+     * Returns the time of the latest event or channel deployment, by the deploying node's clock; null if there is none.
+     */
     @Nullable
     Instant lastEventDeployment();
 
-    // ---- receivers of plain BPMN messages, and the variables they are found by
+    // ---- receivers of plain BPMN messages, and their correlation variables
 
-    /** A subscription, and the variable's text, to be compared once more: the engine's columns may fold case and trailing blanks. */
+    /**
+     * A subscription and the text of its correlation variable. Callers compare the text again, because the engine's
+     * columns may ignore case and trailing blanks.
+     */
     record Receiver(String subscriptionId, @Nullable String text) {}
 
     /** A process variable of an instance that waits for a message. */
@@ -69,10 +81,13 @@ public interface EngineMapper {
         }
     }
 
-    /** What a row that waits for a receiver is known by, see {@link MatchKeys}. */
+    /** The key by which a subscription finds the rows that wait for it; see {@link MatchKeys}. */
     record MatchKey(String eventKey, String configuration) {}
 
-    /** Finds subscriptions of instances that have this variable; those of a sub-process, an execution or a task do not count. */
+    /**
+     * Finds the message subscriptions of instances whose process variable has this value. Local variables of
+     * sub-processes, executions and tasks are ignored.
+     */
     List<Receiver> receivers(
             String messageName,
             String processDefinitionKey,
@@ -83,34 +98,43 @@ public interface EngineMapper {
     /** Finds subscriptions of message start events; only the newest version of a definition has one. */
     List<String> starts(String messageName, String processDefinitionKey, @Nullable String tenantId);
 
-    /** Finds the process variables of these instances, for each message that they wait for and that rows wait for, too. */
+    /**
+     * Finds the process variables of these instances, once for each BPMN message that an instance subscribes to and
+     * that has waiting inbox rows.
+     */
     List<Variable> variables(Collection<String> instances);
 
     /** Finds message start events of these process definitions. */
     List<Start> startsOf(Collection<String> definitionIds);
 
-    /** Finds those of these configurations that rows wait for. */
+    /** Returns the given match key configurations that an inbox row with this BPMN message name waits for. */
     List<String> awaited(String messageName, Collection<String> configurations);
 
-    /** Finds the last id of a page of message subscriptions; null when there is none after this one. */
+    /** Returns the last id of the next page of message subscriptions; null if there are none beyond {@code after}. */
     @Nullable
     String messagePageEnd(String after, int limit);
 
-    /** As {@link #variables}, of a page of subscriptions of active executions, and only variables of these names. */
+    /**
+     * Finds the named process variables for a page of message subscriptions, given as an id range. Skips suspended
+     * executions, and BPMN messages that have no waiting inbox rows.
+     */
     List<Variable> variablesWithin(String after, String end, Collection<String> names);
 
-    /** Finds message start events of a page of subscriptions, of active definitions. */
+    /** Finds the message start events in a page of subscriptions, given as an id range. Skips suspended definitions. */
     List<Start> startsWithin(String after, String end);
 
-    // ---- dead-letter jobs of parked messages; what another transaction holds is never waited for
+    // ---- dead-letter jobs of parked messages; these statements never wait for a lock
 
-    /** Reads the correlation ids of dead-letter jobs, which name their rows, in their order. */
+    /** Reads a page of the correlation ids of dead-letter jobs, in ascending order. Each id encodes an inbox row id. */
     List<String> deadLetterJobs(String after, String last, int limit);
 
-    /** Locks a dead-letter job if it is there and nobody holds it; returns its id, or null. */
+    /** Locks a dead-letter job and returns its id; null if it does not exist or is locked elsewhere. */
     @Nullable
     String lockDeadLetterJob(String correlationId);
 
-    /** Finds the jobs of a row in all of the engine's tables: one that was moved is in another. */
+    /**
+     * Finds an inbox row's jobs in all of the engine's job tables, because an operator may have moved its dead-letter
+     * job.
+     */
     List<String> jobsOf(String correlationId);
 }

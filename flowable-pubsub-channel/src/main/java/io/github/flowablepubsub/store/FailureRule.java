@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Classifies one exception of a cause chain. {@code docs/failures.md} lists the rules. */
 sealed interface FailureRule {
-    /** The first match counts, so an exception to a class of SQLStates stands before that class. */
+    /** The classification rules. The first match wins, so a specific SQLState must precede the rule for its class. */
     List<FailureRule> ALL = List.of(
             new BySqlState(RACE, "any", List.of("40001"), "serialization failure, deadlock"),
             new BySqlState(RACE, "PostgreSQL", List.of("40P01"), "deadlock"),
@@ -105,7 +105,7 @@ sealed interface FailureRule {
 
     boolean matches(Throwable exception);
 
-    /** Matches whole SQLStates, or their classes */
+    /** Matches an exception by its SQLState, or by a prefix such as the two-character class. */
     record BySqlState(FailureKind kind, String database, List<String> prefixes, String meaning) implements FailureRule {
         @Override
         public boolean matches(Throwable exception) {
@@ -125,7 +125,7 @@ sealed interface FailureRule {
         }
     }
 
-    /** By name, because the class may not be on the class path. Subclasses match too. */
+    /** Matches an exception type and its subclasses by name, because the type may not be on the class path. */
     record ByType(FailureKind kind, String className, String meaning) implements FailureRule {
         @Override
         public boolean matches(Throwable exception) {
@@ -134,7 +134,7 @@ sealed interface FailureRule {
         }
     }
 
-    /** Empty if there is none. */
+    /** Returns the exception's SQLState, or an empty string if it has none. */
     static String sqlState(Throwable exception) {
         return exception instanceof SQLException sql ? Strings.nullToEmpty(sql.getSQLState()) : "";
     }

@@ -22,7 +22,7 @@ public final class HookCalls {
 
     private HookCalls() {}
 
-    /** Call after these messages of one channel were inserted. */
+    /** Calls the store hooks for messages of one channel that have just been inserted. */
     public static void storing(List<StoreHook> hooks, InboxSession session, List<NewMessage> messages) {
         if (hooks.isEmpty() || messages.isEmpty()) {
             return;
@@ -43,7 +43,10 @@ public final class HookCalls {
         }
     }
 
-    /** Call with locked rows, before they are cleared or removed. Skips those that another node has cleared meanwhile. */
+    /**
+     * Calls the archive hooks for locked rows, before they are cleared or deleted. Skips rows that another node has
+     * cleared in the meantime.
+     */
     public static void archive(List<ArchiveHook> hooks, InboxSession session, List<Long> ids) {
         AtomicBoolean returned = new AtomicBoolean();
         List<FinishedMessage> messages = session.cleanup().uncleared(ids).stream()

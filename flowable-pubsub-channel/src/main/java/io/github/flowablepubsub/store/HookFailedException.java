@@ -4,7 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Causes;
 import org.flowable.common.engine.api.FlowableException;
 
-/** A hook of the application failed. The cause's message may quote a payload; this one's does not. */
+/** Thrown when an application hook fails. Its own message never quotes a payload; that of its cause may. */
 @Internal
 public final class HookFailedException extends FlowableException {
 

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One transaction of {@link InboxTransactions} as an engine command. It records how far it got, which tells what a failure means. */
+/**
+ * Runs one transaction of {@link InboxTransactions} as an engine command. It records whether the commit was reached,
+ * because a failure from then on may not have rolled the work back.
+ */
 final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
@@ -47,7 +50,10 @@ final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
         return returned;
     }
 
-    /** Returns the work's result if the transaction reached its commit, which may have succeeded or failed; otherwise null. */
+    /**
+     * Returns the work's result if the transaction reached its commit, which may have succeeded or failed; otherwise
+     * null.
+     */
     @Nullable
     T resultAtCommit() {
         return flushed ? result : null;
@@ -59,14 +65,15 @@ final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
         return context == null ? null : context.getException();
     }
 
-    /** Runs our callbacks that Flowable or Spring skipped because an earlier one threw. */
+    /** Runs the {@link AfterCommit} callbacks that Flowable or Spring skipped because an earlier callback threw. */
     void runSkippedCallbacks() {
         callbacks.forEach(AfterCommit::runOnce);
     }
 
     /**
-     * Forces the rollback. MyBatis skips it unless it has written something itself, and closing the session would then commit what a step
-     * or hook wrote through JDBC. Under Spring the transaction manager rolls back, and this does nothing.
+     * Forces the rollback. MyBatis skips it unless it has written something itself, and closing the session would then
+     * commit what a step or hook wrote through JDBC. Under Spring the transaction manager rolls back, and this does
+     * nothing.
      */
     @Override
     public void closeFailure(CommandContext failed) {
@@ -91,7 +98,7 @@ final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
     @Override
     public void closed(CommandContext closed) {}
 
-    /** Goes before the listener that commits or rolls back, whose failure would skip this one. */
+    /** Puts this listener before the one that commits or rolls back, because a failure there would skip it. */
     @Override
     public Integer order() {
         return Integer.MIN_VALUE;

@@ -14,8 +14,8 @@ import org.apache.ibatis.annotations.Param;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a message through the inbox: stored, found by its due time, claimed under its lane's lock, changed, waiting and
- * opened again. Used inside an engine command; the SQL is in {@code InboxMapper.xml}.
+ * Statements for a message's life cycle: storing it, finding it when due, claiming it under its lane's lock, changing
+ * its state and waking it up. Use it inside an engine command; the SQL is in {@code InboxMapper.xml}.
  */
 @Internal
 public interface InboxMapper {
@@ -24,31 +24,37 @@ public interface InboxMapper {
 
     record Known(String messageId, OffsetDateTime publishedAt) {}
 
-    /** Finds those of these messages that are there already. */
+    /** Returns the given message ids that the channel has already stored, with their publish times. */
     List<Known> known(ChannelId channel, @Param("many") Collection<String> messageIds);
 
     record Publication(
             String messageId, OffsetDateTime publishedAt, String bodyHash, String attributes, Boolean cleared) {}
 
-    /** Finds the row with this id, and those with ids in this range; see {@link Redeliveries}. */
+    /**
+     * Finds the row with this message id, and the rows with message ids from {@code first} to {@code last}. These are
+     * the candidates that {@link Redeliveries} compares a message with.
+     */
     List<Publication> publications(ChannelId channel, String id, String first, String last);
 
-    /** Replaces the keys of a row; its deduplication key only if the message has one. */
+    /**
+     * Replaces a row's tenant and its event, correlation and order keys. Replaces its deduplication key and body hash
+     * only if the message has a deduplication key.
+     */
     int rekey(long id, NewMessage message);
 
     int insert(@Param("many") List<NewMessage> messages);
 
-    /** Locks those of these messages that nobody else holds. */
+    /** Locks the rows with these message ids, skipping those that are locked elsewhere. */
     List<Locked> lockMessages(ChannelId channel, Collection<String> messageIds);
 
     record Locked(Long id, String messageId) {}
 
-    /** Counts so many redeliveries on each of these rows, which are locked. */
+    /** Adds {@code copies} to the duplicate count of each row. The caller must have locked the rows. */
     int countDuplicates(Collection<Long> ids, int copies);
 
     /**
-     * A deduplication key, and the message that holds it. It is free when the message's row is gone, was finished longer ago than the
-     * window, or was discarded as nobody waited for it.
+     * A deduplication key and the message that holds it. The key is free if that message was deleted, was finished
+     * before the deduplication window, or was discarded for lack of a receiver.
      */
     record Holder(
             String dedupKey,
@@ -58,22 +64,27 @@ public interface InboxMapper {
             @Nullable String eventKey,
             Boolean free) {}
 
-    /** Finds those of these deduplication keys that are held, by the database's clock. */
+    /**
+     * Finds the holders of these deduplication keys. The window is in microseconds, measured by the database's clock.
+     */
     List<Holder> keyHolders(ChannelId channel, Collection<String> keys, long window);
 
-    /** Takes the deduplication keys of these messages. The caller orders them, so that two writers can't deadlock. */
+    /** Inserts the deduplication keys of these messages. The caller sorts them, so that two writers can't deadlock. */
     int takeKeys(Collection<NewMessage> messages);
 
-    /** Gives back the keys that these messages still hold. Each record names its {@code dedupKey}, or null, and {@code messageId}. */
+    /**
+     * Releases the deduplication keys that these messages still hold. Each record needs the components
+     * {@code dedupKey}, which may be null, and {@code messageId}.
+     */
     int releaseKeys(ChannelId channel, Collection<? extends Record> holders);
 
-    // ---- finding what is due, over all lanes
+    // ---- finding due rows across all lanes
 
     /**
-     * Where to look for due rows of a channel.
+     * The start of the search for a channel's due rows.
      *
-     * @param from not before this time: what lies before it is known to be finished, but as long as a transaction is open
-     *     that began earlier, the database has to pass its remains (PostgreSQL)
+     * @param from the earliest due time of open rows to read. Earlier rows are known to be finished, but PostgreSQL
+     *     would have to scan their dead tuples while an older transaction is open
      */
     record DueFrom(ChannelId channel, OffsetDateTime from) {}
 
@@ -90,33 +101,41 @@ public interface InboxMapper {
     }
 
     /**
-     * Finds the oldest due rows of several channels, of each state and channel up to the limit: open ones, and waiting ones whose
-     * time has come (expired, or to be looked at again).
+     * Finds the longest-due rows of several channels, up to the limit per channel and state. These are open rows, and
+     * waiting rows that have expired or are due for another attempt.
      */
     List<DueRow> due(List<DueFrom> channels, int limit);
 
     OffsetDateTime now();
 
-    /** Finds the next order key after this one that has an open row: one step of a walk over the keys, whatever their backlog. */
+    /**
+     * Finds the next order key that has an open row; null if there is none. Repeated calls visit each key once, however
+     * large its backlog.
+     */
     @Nullable
     String nextOrderKey(ChannelId channel, String after);
 
     // ---- claiming and changing the next message of a lane
 
-    /** Finds those of these lanes that have a lock row. */
+    /** Returns the given order keys whose lane has a lock row. */
     List<String> existingLanes(ChannelId channel, @Param("many") Collection<String> orderKeys);
 
-    /** Makes lock rows; the caller orders them, so that two writers can't wait for each other in a circle. */
+    /** Inserts the lock rows of these lanes. The caller sorts them, so that two writers can't deadlock. */
     int createLanes(@Param("many") Collection<Lane> lanes);
 
-    /** Locks the lane until the transaction ends. Empty: locked elsewhere, or there is no lock row. */
+    /**
+     * Locks the lane until the transaction ends. Returns an empty list if it is locked elsewhere or has no lock row.
+     */
     List<String> lockLane(Lane lane);
 
-    /** Reads the oldest open row, by publish time, then receipt. Only under the lane's lock. */
+    /**
+     * Reads the lane's oldest open row, by publish time and then id; null if there is none or the channel is paused.
+     * Requires the lane's lock.
+     */
     @Nullable
     InboxRow oldestOpen(Lane lane);
 
-    /** Reads one row of a lane if it is open, even while the channel is paused. Only under the lane's lock. */
+    /** Reads one row of a lane if it is open, even while the channel is paused. Requires the lane's lock. */
     @Nullable
     InboxRow openRow(ChannelId channel, String orderKey, long id);
 
@@ -127,38 +146,50 @@ public interface InboxMapper {
         }
     }
 
-    /** Finds the oldest waiting row of the lane's next event key after this one. */
+    /**
+     * Finds the oldest waiting row of the lane's first event key beyond {@code afterEventKey}; null if there is none.
+     */
     @Nullable
     Position nextWaiting(Lane lane, String afterEventKey);
 
-    /** Finds the oldest row of the lane that is {@code OPEN}, or that is {@code PARKED}. */
+    /** Finds the lane's oldest row in the given state, which must be {@code OPEN} or {@code PARKED}. */
     @Nullable
     Position oldest(Lane lane, MessageState state);
 
-    /** Takes back {@link #mark} and restores this reason, if the row is otherwise as it was seen. */
+    /**
+     * Replaces a row's {@code IN_WORK} mark with the given reason, unless the row has otherwise changed since it was
+     * read.
+     */
     int unmark(Seen seen, @Nullable Reason reason);
 
     /**
-     * Changes a row if it still is as it was seen; returns 1 or 0. The only statement that ends a message's way, parks it, or has it
-     * wait. See {@link InboxSession#change(InboxRow, RowChange)} for what belongs to it.
+     * Updates a row unless it has changed since it was read, and returns the update count. No other statement finishes
+     * or parks a stored row, or makes it wait for a receiver. Call it through
+     * {@link InboxSession#change(InboxRow, RowChange)}, which also updates the dependent rows.
      *
-     * @param attempts look-ups from now on
-     * @param by who wants it, null when no person does
+     * @param attempts the new number of delivery attempts
+     * @param by the operator who requested the change; null if it is automatic
      */
     int change(Seen seen, int attempts, RowChange change, @Nullable String by);
 
     record Delivered(Long id, String messageId, @Nullable OffsetDateTime finishedAt) {}
 
-    /** Finds delivered messages of this row's channel, tenant, event and key that were stored shortly before it; newest first. */
+    /**
+     * Finds delivered messages with this row's channel, tenant, event and correlation key, newest first. Searches only
+     * the 100 preceding rows with that correlation key.
+     */
     List<Delivered> delivered(InboxRow row);
 
-    /** Tells when a message of this row's event and key was delivered last; null when none was. */
+    /** Returns when a message with this row's event and correlation key was last delivered; null if none was. */
     default @Nullable OffsetDateTime lastDelivery(InboxRow row) {
         List<Delivered> found = row.correlationKey() == null || row.eventKey() == null ? List.of() : delivered(row);
         return found.isEmpty() ? null : found.get(0).finishedAt();
     }
 
-    /** Finds messages of this row's channel, tenant, event and key that were stored shortly before it and discarded on expiry; newest first. */
+    /**
+     * Finds messages with this row's channel, tenant, event and correlation key that were discarded on expiry, newest
+     * first. Searches only the 100 preceding rows with that correlation key.
+     */
     List<Delivered> expired(InboxRow row);
 
     /** Returns when a message of this row's event and key was last discarded on expiry; null if none was. */
@@ -175,33 +206,36 @@ public interface InboxMapper {
         }
     }
 
-    /** Remembers which subscriptions a waiting row would match, see {@link MatchKeys}. */
+    /** Records which subscriptions a waiting row would match; see {@link MatchKeys}. */
     int addMatchKeys(long id, String eventKey, Collection<String> configurations);
 
     int removeMatchKeys(Collection<Long> ids);
 
-    /** Finds waiting rows after this id that a new subscription matches, see {@link #addMatchKeys}. */
+    /**
+     * Finds a page of the waiting rows that a new subscription matches, by their {@link MatchKeys}. Skips held-back
+     * rows.
+     */
     List<WaitingRow> waitingFor(String eventKey, String configuration, long after, int limit);
 
-    /** Locks those of these rows that are in this state and that nobody else holds, in the order of their ids. */
+    /** Locks the given rows that are in this state, in id order. Skips those that are locked elsewhere. */
     List<Long> lock(MessageState state, Collection<Long> ids);
 
     /** Marks locked rows as {@code IN_WORK}. The end of their delivery removes the mark. */
     int mark(Collection<Long> ids);
 
     /**
-     * Makes waiting rows open and due now; guarded, returns how many. The only statement that opens what waits: one whose time
-     * to live is over by now keeps its reason, which tells the relay to park it, whoever opened it and however late. So does one
-     * that was held back: its time to live counts from its receipt.
+     * Opens the given rows that are still waiting, makes them due now, and returns their number. An expired row keeps
+     * its reason, so that the relay applies the expiry no matter who opened the row or how late. A held-back row keeps
+     * its reason too, because its time to live counts from its receipt.
      */
     int open(Collection<Long> ids);
 
-    /** The same for one row. */
+    /** Opens one waiting row and makes it due now. Returns false if it is not waiting. */
     default boolean open(long id) {
         return open(List.of(id)) == 1;
     }
 
-    /** Opens those of these rows that still wait and that nobody else holds; returns their ids. */
+    /** Opens the given rows that are still waiting and not locked elsewhere, and returns their ids. */
     default List<Long> openUnlocked(Collection<Long> ids) {
         List<Long> locked = ids.isEmpty() ? List.of() : lock(MessageState.WAITING, ids);
         if (!locked.isEmpty()) {
@@ -210,20 +244,20 @@ public interface InboxMapper {
         return locked;
     }
 
-    // ---- held back behind a waiting message of the same event and lane; only under the lane's lock
+    // ---- rows held back behind a waiting message of the same event and lane; these need the lane's lock
 
     /**
-     * Sets this row and all open ones of its event behind it to {@code WAITING}, {@code HELD_BACK}. They take no
-     * part in what is due and have no next attempt: they are opened one by one, as the one before them is finished.
+     * Sets this row, and all later open rows of its lane and event, to {@code WAITING} with the reason
+     * {@code HELD_BACK}. They have no next attempt and are never due: each is opened when its predecessor is finished.
      */
     default void holdBack(InboxRow row) {
-        // By their ids: found by an index, MariaDB would lock the entry behind them too, of another lane.
+        // Update by id: through a secondary index, MariaDB would also lock the next entry, which is in another lane.
         for (List<Long> page = openFrom(row, 500); !page.isEmpty(); page = openFrom(row, 500)) {
             hold(page);
         }
     }
 
-    /** Finds open rows of this row's lane and event, from this row on. */
+    /** Finds the ids of this row and the later open rows of its lane and event, oldest first. */
     List<Long> openFrom(InboxRow row, int limit);
 
     int hold(Collection<Long> ids);
@@ -232,27 +266,34 @@ public interface InboxMapper {
     @Nullable
     Long oldestHeldBack(Lane lane, String eventKey);
 
-    // ---- looking, page by page, for rows that wait though nothing keeps them
+    // ---- paged scans for rows that still wait although the cause is gone
 
-    /** Finds the last id of a page of rows that wait for this reason; null when there is none after this one. */
+    /**
+     * Returns the last id of the next page of rows that wait for this reason; null if there are none beyond
+     * {@code after}.
+     */
     @Nullable
     Long waitingPageEnd(Reason reason, long after, int limit);
 
-    /** Finds rows that somebody has set to {@code WAITING} without saying what for. */
+    /** Finds rows that were set to {@code WAITING} by manual SQL, without a reason. */
     List<WaitingRow> waitingWithoutReason(int limit);
 
-    /** Finds rows of a page for which a subscription stands in the engine's table: their wake-up was lost in a crash. */
+    /**
+     * Finds the {@code NO_MATCH} rows in an id range that have a matching subscription. Their wake-up was lost in a
+     * crash.
+     */
     List<WaitingRow> missedWakeUps(long after, long end);
 
-    /** Finds rows of a page that wait as their event was unknown, and an event definition of its key is deployed. */
+    /** Finds the {@code NO_EVENT_DEFINITION} rows in an id range whose event is now deployed. */
     List<WaitingRow> defined(long after, long end);
 
     /**
-     * Finds rows of a page that wait for an activation, and no receiver that matches is suspended any more: their wake-up was
-     * lost in a crash, or the receiver was deleted. Those of plain messages are not told by their keys; see {@link EngineMapper}.
+     * Finds the {@code SUSPENDED} rows in an id range that no longer have a suspended receiver: their wake-up was lost
+     * in a crash, or the receiver was deleted. Skips plain BPMN messages, whose match keys can't be joined to
+     * subscriptions; {@link EngineMapper} covers those.
      */
     List<WaitingRow> activated(long after, long end);
 
-    /** Finds rows of a page that are held back, but are the first of their event: what was before them was finished by SQL. */
+    /** Finds the held-back rows in an id range that have no predecessor left, because manual SQL finished it. */
     List<WaitingRow> heldBackByNothing(long after, long end);
 }

@@ -17,15 +17,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The oldest open row of a lane, read under the lane's lock. The component order is the column order of
- * {@link InboxMapper#oldestOpen}; {@link InboxMessage} has the same columns, and says what they mean.
+ * An open row, read for delivery under its lane's lock. The components are in the column order of
+ * {@link InboxMapper#oldestOpen}. {@link InboxMessage} documents the columns that both have.
  *
- * @param reason null also when a person has written one there that is unknown
- * @param payload null, as are the bytes, if the body is larger than {@link #SMALL_BODY}: see {@link #incoming}
- * @param hasError it has {@code LAST_ERROR_}: it was attempted before, or stored without its keys
- * @param more the lane has another open row
+ * @param reason null also if the column holds a value that does not apply to an open row, such as one set by manual SQL
+ * @param payload null, like {@code payloadBytes}, if the body exceeds {@link #SMALL_BODY}; see {@link #incoming}
+ * @param hasError whether {@code LAST_ERROR_} is set: the row was attempted before, or stored without its keys
+ * @param more whether the lane has another open row
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // rows are never compared
 @Internal
 public record InboxRow(
         Long id,
@@ -56,10 +56,10 @@ public record InboxRow(
         @Nullable String dedupKey,
         Boolean hasError) {
 
-    /** Bodies up to this size are read with their row. The statement has the same number. */
+    /** The largest body, in bytes, that is read together with its row. {@code InboxMapper.xml} repeats the number. */
     public static final int SMALL_BODY = 256 * 1024;
 
-    /** Which rows wait in the same lane. */
+    /** Whether other rows wait in a row's lane, and whether one of them is an older message of the same event. */
     public enum OthersWaiting {
         NONE,
         SOME,
@@ -79,7 +79,10 @@ public record InboxRow(
         return new Seen(id, MessageState.OPEN, attempts, nextAttempt);
     }
 
-    /** How often it has failed in a row; its back-off grows with that, and not with how often it was looked up in vain. */
+    /**
+     * Returns the number of consecutive failures. The backoff grows with these, not with attempts that found no
+     * receiver.
+     */
     public int failures() {
         boolean failing = reason == Reason.IN_WORK ? failedSince != null : reason != null && reason.isFailure();
         return failing ? attempts : 0;
@@ -89,38 +92,48 @@ public record InboxRow(
         return new InboxContent(payload, payloadBytes, attributes);
     }
 
-    /** The whole message; a large body is read now. */
+    /** Returns the complete message. A body above {@link #SMALL_BODY} is loaded with a further query. */
     public Incoming incoming(InboxSession session) {
         InboxContent whole = bodyBytes > SMALL_BODY ? session.operators().content(id) : content();
         return Objects.requireNonNull(whole, "The row was deleted").incoming(messageId, orderingKey, publishedAt);
     }
 
-    /** Since when its time to live counts: its receipt, or its repair by an operator. */
+    /** Returns the start of the message's time to live: its receipt, or the time when an operator reopened it. */
     public OffsetDateTime waitsFrom() {
         return attempts > 0 || reason == Reason.HELD_BACK || nextAttempt == null ? receivedAt : nextAttempt;
     }
 
-    /** Whether it may have waited: then it may have match keys, and hold back others. */
+    /**
+     * Returns whether the row may have been waiting before, in which case it may have match keys and hold back others.
+     */
     public boolean mayHaveWaited() {
         return attempts > 0 || waitingSince != null || reason != null;
     }
 
-    /** Since when it waits; null while it has not, or was repaired by hand. */
+    /**
+     * Returns when the row began to wait and raised its alert; null if it has not waited, or an operator reopened it.
+     */
     public @Nullable WaitTimes waiting() {
         return attempts == 0 || waitingSince == null ? null : new WaitTimes(waitingSince, alarmedAt);
     }
 
-    /** First process failure of this series; null when there is none, or when it was repaired by hand. */
+    /**
+     * Returns when the current series of process failures began; null if there is none, or an operator reopened the
+     * row.
+     */
     public @Nullable OffsetDateTime failingSince() {
         return attempts == 0 ? null : failedSince;
     }
 
-    /** How long until it is due, by the database's clock; zero or less when it is. */
+    /** Returns the time until the row is due, by the database's clock; zero or negative if it is due. */
     public Duration untilDue() {
         return nextAttempt == null ? Duration.ZERO : Duration.between(now, nextAttempt);
     }
 
-    /** Its time to live was over when it was opened; repaired by hand it is looked up again all the same. */
+    /**
+     * Returns whether the row waited for a receiver or event definition and its time to live has ended. A row that an
+     * operator reopened is not expired, so that it gets another delivery attempt.
+     */
     public boolean expired() {
         return attempts > 0
                 && (reason == Reason.NO_MATCH || reason == Reason.NO_EVENT_DEFINITION)
@@ -128,7 +141,7 @@ public record InboxRow(
                 && !expiresAt.isAfter(now);
     }
 
-    /** How operators find it. */
+    /** Identifies the row for operators: channel, row id, message id, event and correlation key. */
     public String describe() {
         return "channel " + lane().channel() + ", row " + id + ", message " + messageId + ", event "
                 + Texts.printable(eventKey) + ", key " + Texts.printable(correlationKey);

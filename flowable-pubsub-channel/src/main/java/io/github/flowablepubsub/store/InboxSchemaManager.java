@@ -21,14 +21,15 @@ import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
 
 /**
- * Creates, upgrades, checks and drops the inbox tables with the engine's own, under its {@code database-schema-update} rules, with
- * two numbers of its own in {@code ACT_GE_PROPERTY}. The version names the oldest jar that can run on the tables. The revision
- * counts additive changes, which older jars ignore. {@code docs/api.md} describes how to add one.
+ * Creates, upgrades, checks and drops the inbox tables together with the engine's, following its
+ * {@code database-schema-update} setting. It keeps two numbers in {@code ACT_GE_PROPERTY}. The version determines the
+ * oldest jar that can run on the tables. The revision counts additive changes, which older jars ignore.
+ * {@code docs/api.md} describes how to add one.
  */
 @Internal
 public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {
 
-    /** Released jars refuse a higher version, so raising it rules out rolling deploys and rollbacks. */
+    /** The schema version. Released jars refuse a higher one, so raising it rules out rolling deploys and rollbacks. */
     static final int VERSION = 4;
 
     /** The last additive change that this jar needs. */
@@ -40,12 +41,15 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     private static final String REVISION_PROPERTY = "pubsub.schema.revision";
     private static final String TABLE = "FLW_PUBSUB_INBOX";
 
-    /** MySQL has no "if exists" here: duplicate column, duplicate index, and nothing to drop. */
+    /**
+     * MySQL's error codes for a duplicate column, a duplicate index and nothing to drop. Its DDL has no "if exists" for
+     * these.
+     */
     private static final Set<Integer> MYSQL_ALREADY_APPLIED = Set.of(1060, 1061, 1091);
 
     private final AbstractEngineConfiguration engine;
 
-    /** For the engine that owns the schema: the root one. */
+    /** Creates the manager for the root engine, which owns the schema. */
     public InboxSchemaManager(AbstractEngineConfiguration engine) {
         this.engine = engine;
     }
@@ -60,7 +64,10 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         return "io/github/flowablepubsub/db/";
     }
 
-    /** With {@code database-schema-update=false}: names the script to run when the tables are missing or of another version. */
+    /**
+     * Fails with the names of the scripts to run if the tables are missing or outdated. Applies with
+     * {@code database-schema-update=false}.
+     */
     @Override
     public void schemaCheckVersion() {
         int found = version();
@@ -123,7 +130,10 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         return Integer.parseInt(found);
     }
 
-    /** Unless it is given a schema, Flowable finds the tables of all schemas, and so another app's inbox. */
+    /**
+     * Returns whether the inbox table is missing from the connection's schema. Unless a schema is configured, Flowable
+     * searches all schemas, and may find another application's inbox.
+     */
     private boolean isOnlyInAnotherSchema() {
         var database = getDatabaseConfiguration();
         if (database.isTablePrefixIsSchema()) {
@@ -190,7 +200,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
                     .replaceAll(
                             "(table|table if not exists|table if exists|on|into|from|update) (FLW_PUBSUB|ACT_GE|ACT_RU)_",
                             "$1 " + prefix + "$2_");
-            if (prefix.endsWith(".")) { // an index is made in its table's schema, but dropped by its full name
+            if (prefix.endsWith(".")) { // an index is created in its table's schema, but dropped by its qualified name
                 sql = sql.replaceAll("drop index (if exists )?(FLW_PUBSUB_\\w+;)", "drop index $1" + prefix + "$2");
             } else {
                 sql = sql.replaceAll("index (if (?:not )?exists )?FLW_PUBSUB_", "index $1" + prefix + "FLW_PUBSUB_");
@@ -206,7 +216,10 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         }
     }
 
-    /** Stops at the first failure. Flowable would continue, and so record a step that is incomplete. */
+    /**
+     * Runs an upgrade script and stops at the first failure. Flowable would continue, and record an incomplete step as
+     * done.
+     */
     private void upgrade(String resourceName, String script) {
         logger.info("Upgrading the Pub/Sub channel's tables with {}", resourceName);
         lockInbox();
@@ -228,8 +241,8 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     }
 
     /**
-     * PostgreSQL runs all scripts in one transaction. Going from the share lock of a new index to the exclusive lock of a new column
-     * would deadlock with deliveries on other nodes, so the strongest lock comes first.
+     * PostgreSQL runs all scripts in one transaction. Going from the share lock of a new index to the exclusive lock of
+     * a new column would deadlock with deliveries on other nodes, so the strongest lock comes first.
      */
     private void lockInbox() {
         var database = getDatabaseConfiguration();

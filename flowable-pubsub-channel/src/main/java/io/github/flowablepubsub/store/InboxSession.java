@@ -11,7 +11,7 @@ import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
 
-/** The statements on the inbox, within one running transaction. Must not leave it. */
+/** Gives access to the inbox's mappers and row changes within one transaction. Do not use it after that has ended. */
 @Internal
 public final class InboxSession {
 
@@ -23,12 +23,15 @@ public final class InboxSession {
         this.listener = listener;
     }
 
-    /** Of a command of the engine that is running already, such as one of a message's job; our work is a part of its transaction. */
+    /**
+     * Returns a session that joins the transaction of a running engine command, such as a job's. It notifies no
+     * {@link ParkedListener}.
+     */
     public static InboxSession of(CommandContext command) {
         return new InboxSession(command.getSession(DbSqlSession.class), (session, row, parked) -> {});
     }
 
-    /** Hears of rows that are parked, and of rows that are so no longer, in the transaction that changes them. */
+    /** Is notified when a row enters or leaves the state {@code PARKED}, in the transaction that changes it. */
     public interface ParkedListener {
         void changed(InboxSession session, long row, boolean parked);
     }
@@ -60,8 +63,8 @@ public final class InboxSession {
     /**
      * Locks a lane until the transaction ends.
      *
-     * @return false when another transaction has the lock, or the lock row was missing. It is created then: commit before you try
-     *     again, as others can't store messages of this lane until then
+     * @return false if another transaction has the lock, or the lock row was missing. A missing row is created: commit
+     *     before you retry, because storing messages of this lane blocks until then
      */
     public boolean lock(Lane lane) {
         if (!inbox().lockLane(lane).isEmpty()) {
@@ -74,22 +77,22 @@ public final class InboxSession {
     }
 
     /**
-     * Writes what a look-up came to. Only under the lock of the row's lane.
+     * Writes the result of a delivery attempt. Requires the lock of the row's lane.
      *
-     * @return false when the row is not as it was read: roll back
+     * @return false if the row has changed since it was read; the caller must roll back
      */
     public boolean change(InboxRow row, RowChange change) {
         boolean failed = change.reason() != null && change.reason().isFailure();
-        int attempts = 1 + (failed ? row.failures() : row.attempts()); // the first failure starts the count again
+        int attempts = 1 + (failed ? row.failures() : row.attempts()); // the first failure restarts the attempt count
         return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
     }
 
     /**
-     * Writes what a person wants. A row that is opened is as if it were new. One that is open or waits is changed only under the
-     * lock of its lane.
+     * Writes an operator's change. Reopening a row resets its attempts. An open or waiting row requires its lane's
+     * lock.
      *
-     * @param by who wants it, null when that is not known
-     * @return false when the row is not as it was read: nothing was changed
+     * @param by the operator; null if unknown
+     * @return false if the row has changed since it was read; nothing is written then
      */
     public boolean change(InboxMessage row, RowChange change, @Nullable String by) {
         int attempts = change.state() == MessageState.OPEN ? 0 : row.attempts();
@@ -98,10 +101,10 @@ public final class InboxSession {
     }
 
     /**
-     * The one way to change a row. With the row go the keys by which a subscription finds it, the message that it held back, and its
-     * dead-letter job.
+     * Changes a row together with what depends on it: its match keys, the next held-back message and its dead-letter
+     * job.
      *
-     * @param holdsBack the event of the messages that it may hold back, null when it holds back none
+     * @param holdsBack the event key of the messages that the row may hold back; null if it holds back none
      */
     private boolean change(
             Seen seen,
@@ -133,7 +136,9 @@ public final class InboxSession {
         return true;
     }
 
-    /** Opens the oldest message of this event that is held back in the lane. The relay holds it back again if it must. */
+    /**
+     * Opens the oldest message of this event that is held back in the lane. The relay holds it back again if it must.
+     */
     void openHeldBack(Lane lane, String eventKey) {
         Long next = inbox().oldestHeldBack(lane, eventKey);
         if (next != null) {

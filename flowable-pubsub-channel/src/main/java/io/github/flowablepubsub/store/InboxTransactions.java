@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work in an engine command of its own: one transaction, with the engine's connection, so that inbox rows and
- * process instances change together or not at all. Works alike with and without Spring.
+ * Runs work in its own engine command and transaction, on the engine's connection, so that inbox rows and process
+ * instances change atomically. Works with and without Spring.
  */
 @Internal
 public final class InboxTransactions {
@@ -41,15 +41,18 @@ public final class InboxTransactions {
     private final boolean readCommitted;
 
     /**
-     * @param dataSource the engine's; asked once for the isolation that its connections have, which on PostgreSQL is a
-     *     statement
+     * Creates the transaction runner for an engine.
+     *
+     * @param dataSource the engine's data source. Its isolation level is read only once, because that costs a statement
+     *     on PostgreSQL
      */
     public InboxTransactions(
             CommandExecutor commandExecutor, DataSource dataSource, InboxSession.ParkedListener listener) {
         this.commandExecutor = commandExecutor;
         this.listener = listener;
         try (Connection connection = dataSource.getConnection()) {
-            // On H2 the first switch holds for the connection's life, and says nothing of the pool's other connections.
+            // H2 keeps a changed isolation level for the connection's life, so one connection says nothing about the
+            // others.
             this.readCommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED
                     && !connection.getMetaData().getDatabaseProductName().equals("H2");
         } catch (SQLException e) {
@@ -58,8 +61,8 @@ public final class InboxTransactions {
     }
 
     /**
-     * Makes our statements known to the engine's MyBatis; may be called again. Refuses a database that they are not written for:
-     * better no start than statements that may lose messages.
+     * Registers the plugin's mappers with the engine's MyBatis configuration. Idempotent. Refuses an unsupported
+     * database, on which the statements could lose messages.
      */
     public static void registerMappers(SqlSessionFactory sqlSessionFactory) {
         Configuration configuration = sqlSessionFactory.getConfiguration();
@@ -87,26 +90,26 @@ public final class InboxTransactions {
                 ActionMapper.class,
                 InstanceMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
-                configuration.addMapper(mapper); // reads the XML file beside it
+                configuration.addMapper(mapper); // also loads the mapper's XML file
             }
         }
     }
 
     /**
-     * Runs the work in a new transaction and commits; an exception rolls back and comes out.
+     * Runs the work in a new transaction and commits. An exception rolls it back and is rethrown.
      *
-     * <p>Never swallow an exception of the engine inside {@code work}: half of its effects would be committed.
+     * <p>Never swallow an engine exception inside {@code work}: its partial effects would be committed.
      */
     public <T> T call(Function<InboxSession, T> work) {
         return execute(new InboxCommand<>(session -> apply(work, session)));
     }
 
     /**
-     * Runs work that calls the application's code in a new transaction. Such code may register a callback that throws after the commit.
-     * That failure is logged, and the work's result is returned.
+     * Runs work that calls the application's code in a new transaction. Such code may register a callback that throws
+     * after the commit. That failure is logged, and the work's result is returned.
      *
-     * @param isCommitted finds out in another transaction whether the work with this result was committed; asked only after a failure
-     *     during or after the commit
+     * @param isCommitted finds out in another transaction whether the work with this result was committed; asked only
+     *     after a failure during or after the commit
      * @param subject describes the work for the log
      */
     public <T> T call(
@@ -151,14 +154,17 @@ public final class InboxTransactions {
         } catch (FlowableException e) {
             throw e;
         } catch (RuntimeException e) {
-            // The engine would log it as an error with its stack; our callers judge and log it.
+            // The engine would log it as an error with a stack trace. Our callers classify and log it themselves.
             FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
             quiet.setLogged(false);
             throw quiet;
         }
     }
 
-    /** Under REPEATABLE READ a look after the lane's lock would see the rows as they were before it. */
+    /**
+     * Switches the transaction to READ COMMITTED. Under REPEATABLE READ, a query after locking a lane could miss what
+     * the previous lock holder committed.
+     */
     private void readCommitted(DbSqlSession session) {
         if (readCommitted) {
             return;
@@ -166,9 +172,9 @@ public final class InboxTransactions {
         Connection connection = session.getSqlSession().getConnection();
         try (Statement statement = connection.createStatement()) {
             if (!connection.getAutoCommit()) {
-                connection.commit(); // with a schema of its own the engine has begun one, to name it
+                connection.commit(); // the engine has already begun a transaction if it had to set the schema
             }
-            // For this transaction only: not every pool resets a connection that an app shares with us.
+            // Set it for this transaction only: the application shares the connection, and not every pool resets it.
             statement.execute("set transaction isolation level read committed");
         } catch (SQLException e) {
             throw new IllegalStateException("Can't switch the connection to READ COMMITTED", e);

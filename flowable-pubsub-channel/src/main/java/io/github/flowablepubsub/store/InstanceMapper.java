@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Read-only statements that relate messages to instances. The parameter {@code cases} says whether the CMMN tables exist. */
+/**
+ * Read-only statements that relate messages to instances. The parameter {@code cases} says whether the CMMN tables
+ * exist.
+ */
 @Internal
 public interface InstanceMapper {
 
@@ -30,7 +33,10 @@ public interface InstanceMapper {
     /** Selects the subscriptions of some groups that were created up to a point in time. */
     record Cutoff(List<String> groups, Instant createdBy) {}
 
-    /** A null argument does not restrict the result. */
+    /**
+     * Counts waiting subscriptions by event, definition, activity and tenant. A null argument does not restrict the
+     * result.
+     */
     List<WaitGroup> waitGroups(@Nullable List<Cutoff> cutoffs, @Nullable Collection<String> instances);
 
     record WaitRow(
@@ -61,7 +67,7 @@ public interface InstanceMapper {
             @Nullable Instant due,
             @Nullable String error) {}
 
-    /** Dead-lettered jobs first, then failing ones. */
+    /** Returns the jobs of these groups: dead-lettered ones first, then failing, then pending. */
     List<JobRow> jobs(
             Collection<String> groups, @Nullable Collection<String> instances, @Nullable String job, int limit);
 
@@ -92,7 +98,10 @@ public interface InstanceMapper {
 
     List<String> subscribers(Collection<String> configurations, int limit);
 
-    /** Scans the runtime variables: the engine has no index on their values. */
+    /**
+     * Finds the instances in which one of these variables has this text. Scans the runtime variables, because the
+     * engine has no index on their values.
+     */
     List<String> withVariable(Collection<String> names, String value, int limit);
 
     List<String> variableValues(Collection<String> instances, Collection<String> names);
@@ -106,7 +115,7 @@ public interface InstanceMapper {
         INSTANCE_ID_
     }
 
-    /** Newest first. */
+    /** Returns the messages that have one of these values in the given column, newest first. */
     List<InboxMessage> messagesBy(InboxColumn by, Collection<String> values, int limit);
 
     List<InboxMessage> messagesWithId(Collection<ChannelId> channels, String messageId);

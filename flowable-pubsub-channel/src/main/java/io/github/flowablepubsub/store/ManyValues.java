@@ -22,9 +22,10 @@ import org.apache.ibatis.type.TypeHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MyBatis language driver for statements with a collection parameter {@code many}. An insert repeats what follows {@code values} for each
- * element, whose properties are of the types that a {@link NewMessage} has. A query repeats its last placeholder. MyBatis' own
- * {@code foreach} parses all placeholders at each call, which was half of the time that storing took.
+ * A MyBatis language driver for statements with a collection parameter named {@code many}. An insert repeats its
+ * {@code values} tuple for each element, whose properties must have the same types as in {@link NewMessage}. A query
+ * repeats its last placeholder. It replaces {@code foreach}, which parses all placeholders on each call and took half
+ * of the time to store messages.
  */
 @Internal
 public final class ManyValues extends XMLLanguageDriver {
@@ -71,7 +72,7 @@ public final class ManyValues extends XMLLanguageDriver {
         };
     }
 
-    @SuppressWarnings("unchecked") // the mapping has the handler of its property's type
+    @SuppressWarnings("unchecked") // the mapping's type handler matches the property's type
     private static void set(PreparedStatement prepared, int index, ParameterMapping mapping, @Nullable Object value)
             throws SQLException {
         ((TypeHandler<Object>) mapping.getTypeHandler()).setParameter(prepared, index, value, mapping.getJdbcType());

@@ -5,30 +5,32 @@ import io.github.flowablepubsub.inbox.Keys;
 import java.util.Set;
 
 /**
- * What a row waits for, so that a subscription that comes finds it.
+ * The keys by which a new subscription finds a waiting row.
  *
- * @param key the event's key, or the name of a BPMN message
- * @param configurations what a subscription that matches is known by: for events the engine's hash of its correlation, or
+ * @param key the event key, or the name of a BPMN message
+ * @param configurations identify the subscriptions that would match; for events, the engine's correlation hashes or
  *     {@link #ANY}
  */
 @Internal
 public record MatchKeys(String key, Set<String> configurations) {
 
-    /** What a subscription without correlation is known by: it takes every message of the event. */
+    /** The configuration of a subscription without correlation, which matches every message of its event. */
     public static final String ANY = "*";
 
     /**
-     * The same for a message whose unique instance runs. The definition's start, which has no correlation either, stands all the
-     * time: it must not look like a wake-up that was missed.
+     * Replaces {@link #ANY} for a message whose unique instance is running. The definition's start subscription has no
+     * correlation and always exists, so with {@code ANY} it would look like a missed wake-up.
      */
     public static final String ANY_INSTANCE = "+";
 
-    /** What an instance that waits for a plain BPMN message is known by. */
+    /**
+     * Returns the configuration that matches an instance with this variable value that waits for a plain BPMN message.
+     */
     public static String ofVariable(String processDefinitionKey, String variable, VariableValue value) {
         return Keys.column("message:" + processDefinitionKey + "/" + variable + "=" + value);
     }
 
-    /** What a message start event is known by. */
+    /** Returns the configuration that matches a message start event of this process definition. */
     public static String ofStart(String processDefinitionKey) {
         return Keys.column("message:" + processDefinitionKey + "/start");
     }

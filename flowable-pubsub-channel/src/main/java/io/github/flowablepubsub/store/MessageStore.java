@@ -28,17 +28,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Stores messages, each once. Thread safe. */
+/** Stores and deduplicates messages, and updates the keys of stored ones. Thread safe. */
 @Internal
 public final class MessageStore {
 
-    /** How many messages may be stored together: more would be too many parameters for a statement. */
+    /** The most messages per batch. More would exceed the parameter limit of a statement. */
     public static final int MAX_BATCH = 500;
 
-    /** How far apart the publish times of Pub/Sub's own retries may be. */
+    /** The largest difference between the publish times of copies that Pub/Sub's internal publish retries create. */
     public static final Duration PUBLISH_RETRY_TOLERANCE = Duration.ofMinutes(1);
 
-    /** The same for an emulator, which reuses its ids after a restart. */
+    /**
+     * The largest difference between the publish times of two copies on an emulator. It is short, because an emulator
+     * reuses message ids after a restart.
+     */
     public static final Duration EMULATOR_TOLERANCE = Duration.ofSeconds(1);
 
     private final InboxTransactions transactions;
@@ -47,13 +50,20 @@ public final class MessageStore {
     private final Duration tolerance;
 
     /**
-     * @param predecessors channels that had the subscription of this one before: a message that they have stored may come again
+     * Creates a store without hooks, with the {@link #PUBLISH_RETRY_TOLERANCE}.
+     *
+     * @param predecessors returns the channels that used a channel's subscription before it; a message that they stored
+     *     may be redelivered
      */
     public MessageStore(InboxTransactions transactions, Function<ChannelId, List<ChannelId>> predecessors) {
         this(transactions, predecessors, List.of(), PUBLISH_RETRY_TOLERANCE);
     }
 
-    /** The same with hooks, and with how far apart the publish times of two copies of a message may be */
+    /**
+     * Creates a store that calls the application's hooks.
+     *
+     * @param tolerance the largest difference between the publish times of two copies of a message
+     */
     public MessageStore(
             InboxTransactions transactions,
             Function<ChannelId, List<ChannelId>> predecessors,
@@ -66,16 +76,20 @@ public final class MessageStore {
     }
 
     /**
-     * Which messages are new.
+     * The result of deduplicating messages.
      *
-     * @param fresh the new ones, in their order, as their rows have them: some with another id, some with a conflict
-     * @param duplicateIds for each of the others the id of the message that it repeats: its own, or that of another message with
+     * @param fresh the new messages in their original order, as they are stored: some with another id, some as
+     *     conflicts
+     * @param duplicateIds for each duplicate, the id of the stored message: its own id, or that of another message with
      *     the same deduplication key
-     * @param ignoredConflicts describes those duplicates whose content differs from the message that they repeat
+     * @param ignoredConflicts describes the duplicates whose content differs from the stored message
      */
     public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {
 
-        /** For a single message that has a row: returns the change that ends it as a duplicate or parks it as a conflict, or null. */
+        /**
+         * Returns the change that discards a rekeyed or edited message as a duplicate, or parks it as a conflict; null
+         * if it is neither.
+         */
         public @Nullable RowChange rejection() {
             if (fresh.isEmpty()) {
                 return RowChange.discarded(null, "Duplicate of message " + duplicateIds.get(0));
@@ -90,18 +104,17 @@ public final class MessageStore {
      * How a channel treats deduplication keys.
      *
      * @param window how long a finished row holds its key
-     * @param ignoreConflicts the same key with other content is a duplicate, and is not parked
+     * @param ignoreConflicts whether the same key with other content is dropped as a duplicate instead of parked
      */
     public record KeyPolicy(Duration window, boolean ignoreConflicts) {}
 
     /**
-     * Stores the new ones among these messages of one channel, with their lanes, in one transaction that is committed when this
-     * returns.
+     * Stores the new messages of one channel and creates their lanes, in one transaction that is committed on return.
      *
      * @param messages at most {@link #MAX_BATCH}
      * @param window how long a finished row holds its deduplication key
-     * @throws RuntimeException when nothing was stored: the database failed, one message can't be stored, or another node
-     *     stored one of them at the same moment. Trying again tells the last case apart.
+     * @throws RuntimeException if nothing was stored: the database failed, one message can't be stored, or another node
+     *     stored one of them concurrently. A retry resolves the last case.
      */
     public Deduplicated store(ChannelId channel, List<NewMessage> messages, Duration window) {
         return store(channel, messages, new KeyPolicy(window, false));
@@ -132,9 +145,10 @@ public final class MessageStore {
     }
 
     /**
-     * Gives an open row the keys that its message has now, under the lock of its present lane. A row keeps a deduplication key that it has.
+     * Replaces the keys of an open row with those just read from its message. An existing deduplication key is kept.
+     * Requires the lock of the row's current lane.
      *
-     * @return the message as its row has it now, or the id of the message that it turned out to repeat
+     * @return the message with its new keys, or the id of the message that it duplicates
      */
     public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
         Deduplicated result = row.dedupKey() == null ? takeKeyAgain(session, message, policy) : fresh(message, null);
@@ -143,10 +157,10 @@ public final class MessageStore {
     }
 
     /**
-     * Replaces the content of a row, and gives it the keys of a new message with that content. Call it under the lock of the row's
-     * present lane. The original keeps its deduplication key, so that a repetition of it stays a duplicate.
+     * Replaces a row's content, and derives its keys as for a new message. The original content keeps its deduplication
+     * key, so that a copy of it is still a duplicate. Requires the lock of the row's current lane.
      *
-     * @return the message as its row has it now, or the id of the message that it turned out to repeat
+     * @return the message with its new keys, or the id of the message that it duplicates
      */
     public Deduplicated edit(InboxSession session, InboxMessage row, NewMessage edited, KeyPolicy policy) {
         ActionMapper actions = session.actions();
@@ -163,8 +177,7 @@ public final class MessageStore {
         actions.edit(row.id(), edited);
 
         Deduplicated result = takeKeyAgain(session, edited, policy);
-        // A conflict with the row's own original is none, and neither is one that the operator has already seen on this
-        // row.
+        // Do not park for a conflict with the row's own original, or for one that the row was already parked for.
         String wanted = edited.dedupKey();
         boolean accepted = wanted != null
                 && (wanted.equals(held.original())
@@ -179,7 +192,7 @@ public final class MessageStore {
         return result;
     }
 
-    /** Deduplicates a message that has a row. It may find its own row holding the key, and is no duplicate of that. */
+    /** Deduplicates a message that is already stored. If its own row holds the key, it is not a duplicate. */
     private Deduplicated takeKeyAgain(InboxSession session, NewMessage message, KeyPolicy policy) {
         if (message.dedupKey() == null) {
             return fresh(message, null);
@@ -190,7 +203,7 @@ public final class MessageStore {
                 : result;
     }
 
-    /** Returns which of the message's two possible keys its own row holds. */
+    /** Returns the key that the message's own row holds: its conflict key or its plain deduplication key. */
     private @Nullable String ownKey(InboxSession session, NewMessage message, KeyPolicy policy) {
         Holder conflict = holders(session, message.channel(), policy.window(), List.of(message))
                 .get(conflictKey(message));
@@ -231,10 +244,10 @@ public final class MessageStore {
     }
 
     /**
-     * Tells new messages from those that have a row, and takes the deduplication keys of the new ones. Within a running transaction,
-     * which then inserts them.
+     * Separates new messages from duplicates, and takes the deduplication keys of the new ones. The caller must insert
+     * them in the same transaction.
      *
-     * @throws RuntimeException with a violated unique key when another transaction has taken a key meanwhile
+     * @throws RuntimeException with a unique key violation if another transaction has taken a key in the meantime
      */
     public Deduplicated deduplicate(
             InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
@@ -246,21 +259,22 @@ public final class MessageStore {
         return deduplicateByKey(session, channel, policy, byId.fresh(), byId.duplicateIds());
     }
 
-    /** The channel itself is the last: what it has stored counts most. */
+    /** Returns the channel's predecessors, then the channel itself. It comes last so that its rows take precedence. */
     private List<ChannelId> withPredecessors(ChannelId channel) {
         List<ChannelId> all = new ArrayList<>(predecessors.apply(channel));
         all.add(channel);
         return all;
     }
 
-    // ---- Deduplication keys. Each is a row in FLW_PUBSUB_DEDUP. Its primary key lets only one of two writers have it.
-    // Keys are taken in sorted order before anything else is written, so that writers can't deadlock.
+    // ---- Deduplication keys. Each is a row in FLW_PUBSUB_DEDUP, whose primary key admits only one of two writers. New
+    // messages take their keys in sorted order, before their lanes and rows are inserted, to avoid deadlocks.
 
     /**
-     * Takes the keys of these messages, in the transaction that stores them.
+     * Deduplicates messages by their deduplication keys, and takes the keys of the new ones.
      *
-     * @param duplicateIds gets, for each message that repeats another one, the id of that
-     * @return the others, in their order; one that contradicts an earlier message has a key of its own, and the conflict
+     * @param duplicateIds collects, for each duplicate, the id of the message that holds its key
+     * @return the new messages in their original order; one that conflicts with an earlier message has its conflict key
+     *     and the reason {@code DUPLICATE_CONFLICT}
      */
     private Deduplicated deduplicateByKey(
             InboxSession session,
@@ -276,8 +290,8 @@ public final class MessageStore {
             NewMessage own = message;
             Holder first = holders.get(own.dedupKey());
             if (first == null && own.dedupKey() != null) {
-                // What this message once contradicted may have given the key back. A conflict that is repeated stays a
-                // duplicate.
+                // The message that this one conflicted with may have released the key. A copy of the conflicting
+                // message is still a duplicate.
                 first = holders.get(conflictKey(message));
             }
             if (first != null && difference(message, first) != null && policy.ignoreConflicts()) {
@@ -305,7 +319,10 @@ public final class MessageStore {
         return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
     }
 
-    /** Who has these keys. Those that are free again are given back. */
+    /**
+     * Returns the holders of these messages' deduplication and conflict keys. Releases the channel's keys that have
+     * become free.
+     */
     private Map<String, Holder> holders(
             InboxSession session, ChannelId channel, Duration window, List<NewMessage> messages) {
         Set<String> keys = new TreeSet<>();
@@ -333,7 +350,9 @@ public final class MessageStore {
         return holders;
     }
 
-    /** A conflict is parked once, however often its publisher sends it. */
+    /**
+     * Returns the key that a conflicting message holds, so that it is parked only once however often it is published.
+     */
     private static String conflictKey(NewMessage message) {
         return conflictKey(message.dedupKey(), message.bodyHash(), message.eventKey());
     }
@@ -342,7 +361,10 @@ public final class MessageStore {
         return Keys.column(dedupKey + "#" + bodyHash + "#" + eventKey);
     }
 
-    /** What makes them two messages, null when nothing does. One whose event can't be read is known by its content. */
+    /**
+     * Names the part in which a message differs from the holder of its key; null for a duplicate. If either event is
+     * unknown, only the content is compared. An event id is a duplicate whatever the content.
+     */
     private static @Nullable String difference(NewMessage message, Holder first) {
         String event = message.eventKey();
         if (first.dedupKey().startsWith(NewMessage.EVENT_ID_KEY)) {
@@ -367,7 +389,9 @@ public final class MessageStore {
                 .collect(Collectors.toMap(OperatorMapper.Count::state, OperatorMapper.Count::rows));
     }
 
-    /** Looks whether the database takes rows; throws when not. One that only reads can't store messages. */
+    /**
+     * Checks that the database accepts writes, and throws if not. A read would also succeed on a read-only database.
+     */
     public void probe() {
         Lane probe = new Lane(ChannelId.UNIQUE_STARTS, "probe " + UUID.randomUUID());
         transactions.call(session -> {
@@ -376,7 +400,7 @@ public final class MessageStore {
         });
     }
 
-    /** Whether the database takes no rows; never throws. */
+    /** Returns whether the database is unavailable for writes. Never throws. */
     public boolean isAway() {
         try {
             probe();
@@ -387,10 +411,10 @@ public final class MessageStore {
     }
 
     /**
-     * Counts redeliveries on their rows, and waits for no lock.
+     * Adds redeliveries to the duplicate counts of their rows, without waiting for locks.
      *
-     * @param messageIds once for each copy; at most {@link #MAX_BATCH} different ones
-     * @return the copies that were not counted, because another transaction holds their row
+     * @param messageIds one entry per copy, with at most {@link #MAX_BATCH} distinct ids
+     * @return the copies that were not counted because another transaction has locked their row
      */
     public Multiset<String> countDuplicates(ChannelId channel, Collection<String> messageIds) {
         return transactions.call(session -> {

@@ -15,8 +15,8 @@ import org.apache.ibatis.type.TypeHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instants as microseconds since 1970: drivers and session time zones have no say in them. Registered for numeric columns
- * only.
+ * Maps timestamps to microseconds since 1970, so that drivers and session time zones can't shift them. Registered for
+ * numeric columns only.
  */
 final class MicrosTypeHandler implements TypeHandler<OffsetDateTime> {
 

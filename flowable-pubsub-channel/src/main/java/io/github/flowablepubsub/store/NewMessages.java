@@ -4,12 +4,15 @@ import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** What deduplication does with a {@link NewMessage}. It is kept apart, because that record is API. */
+/** Deduplication helpers for {@link NewMessage}. They live here because that record is public API. */
 final class NewMessages {
 
     private NewMessages() {}
 
-    /** Compares only the first half of two body hashes: the second half may cover header fields. */
+    /**
+     * Returns whether the message has the body of the other hash. Only the first halves of the hashes are compared,
+     * because the second half may cover header fields.
+     */
     static boolean hasBodyOf(NewMessage message, @Nullable String otherHash) {
         String hash = message.bodyHash();
         return otherHash != null && hash.regionMatches(0, otherHash, 0, hash.length() / 2);

@@ -14,18 +14,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators see of the inbox, what metrics and dead-letter jobs need to know of it, and how finished rows are removed. Looking
- * reads no bodies but where it is said, and locks nothing. Used inside an engine command; the SQL is in {@code OperatorMapper.xml}.
+ * Queries on the inbox for operators, metrics and dead-letter jobs. Only {@link #content} reads bodies, and only
+ * {@link #lockParked} takes a lock. Use it inside an engine command; the SQL is in {@code OperatorMapper.xml}.
  */
 @Internal
 public interface OperatorMapper {
 
-    // ---- looking at messages
+    // ---- querying messages
 
     /**
-     * Finds messages in the order of their ids, which is that of their receipt: one page of each state, and of these the first.
+     * Returns a page of the messages that match the filter, ordered by id, which is the order of receipt. It reads one
+     * page per state and merges them.
      *
-     * @param after only those behind this id, in the page's direction
+     * @param after the id at which the previous page ended
      */
     List<InboxMessage> page(InboxFilter filter, long after, boolean newest, int limit);
 
@@ -33,11 +34,11 @@ public interface OperatorMapper {
     @Nullable
     InboxMessage message(long id);
 
-    /** Reads what one message brought, null when there is no such row. */
+    /** Reads a message's body and attributes; null if there is no such row. */
     @Nullable
     InboxContent content(long id);
 
-    /** Counts unfinished messages by channel, state and reason; of each state up to the limit. */
+    /** Counts unfinished messages by channel, state and reason. Reads at most {@code limit} rows per state. */
     List<InboxGroups.Group> groups(int limit);
 
     List<InboxGroups.Group> groupsOf(ChannelId channel, MessageState state, int limit);
@@ -45,55 +46,68 @@ public interface OperatorMapper {
     /** Counts the newest messages, up to the limit, by state and by the hour of their receipt in the last 24 hours. */
     List<InboxGroups.Hour> lastDay(int limit);
 
-    /** Finds the message that this one is behind: the oldest that is open in its lane, or that waits there for the same event. */
+    /**
+     * Finds the id of the oldest earlier message in this message's lane that is open or waits with the same event; null
+     * if there is none.
+     */
     @Nullable
     Long blocker(InboxMessage message);
 
     // ---- comparing parked messages with the engine's dead-letter jobs, see EngineMapper
 
-    /** A parked row, and what its policy is found by. */
+    /** A parked row, with the channel and event key that select its policy. */
     record ParkedRow(Long id, String channelKey, String channelTenantId, @Nullable String eventKey) {
         public ChannelId channel() {
             return new ChannelId(channelKey, channelTenantId);
         }
     }
 
-    /** Reads a page in the order of their ids. */
+    /** Reads a page of parked rows in id order. */
     List<ParkedRow> parked(long after, int limit);
 
-    /** Locks a row if it is parked and nobody holds it; returns its id, or null. */
+    /** Locks a parked row and returns its id; null if it is not parked or is locked elsewhere. */
     @Nullable
     Long lockParked(long id);
 
-    // ---- how the table stands, for metrics and health: each reads a bounded part of an index
+    // ---- statistics for metrics and health; each statement reads a bounded part of an index
 
     /** How many rows a channel has in a state. */
     record Count(String channelKey, MessageState state, Long rows) {}
 
-    /** The age of a state's oldest row in microseconds, by the database's clock; negative when its time is yet to come. */
+    /**
+     * The age of a state's oldest row in microseconds, by the database's clock; negative for an open row that is not
+     * due yet.
+     */
     record Oldest(MessageState state, Long age) {}
 
-    /** Counts open and waiting rows of these channels, of each state and channel up to the limit. */
+    /** Counts the open and waiting rows of these channels, up to the limit per channel and state. */
     List<Count> countUnfinished(Collection<ChannelId> channels, int limit);
 
-    /** Parked rows, up to the limit for each channel. */
+    /** Counts the parked rows of these channels, up to the limit per channel. */
     List<Count> countParked(Collection<ChannelId> channels, int limit);
 
     /**
-     * Finds of each channel the open row that is due for longest, and for how long; of each reason the waiting row that came
-     * first, and how long ago it was received; the same of the parked row that came first.
+     * Returns the ages of the oldest rows: for each given channel that is not paused, how long its first open row has
+     * been due; and across all channels, the time since receipt of the first parked row and of the first waiting row
+     * per reason.
      */
     List<Oldest> oldest(Collection<ChannelId> channels);
 
-    /** Finds the first channel key in the table behind this one, null when there is none: so they are found one by one. */
+    /**
+     * Returns the next channel key in the inbox beyond {@code after}; null if there is none. Repeated calls list the
+     * channels without a table scan.
+     */
     @Nullable
     String channelBehind(String after);
 
-    /** The same of the tenants of a channel key. */
+    /**
+     * Returns the next tenant of a channel key beyond {@code after}, or the first if that is null; null if there is
+     * none.
+     */
     @Nullable
     String tenantBehind(String key, @Nullable String after);
 
-    /** Finds the channels that have rows, up to so many. */
+    /** Finds up to {@code limit} channels that have rows in the inbox. */
     default Set<ChannelId> channels(int limit) {
         Set<ChannelId> channels = new LinkedHashSet<>();
         for (String key = channelBehind(" "); key != null && channels.size() < limit; key = channelBehind(key)) {

@@ -23,19 +23,19 @@ public final class PausedChannels {
         return pauses;
     }
 
-    /** A node that starts must not consume before it knows the pauses. */
+    /** Loads the pauses if that has not happened yet. A starting node must know them before it consumes messages. */
     public void ensureLoaded() {
         if (!loaded) {
             refresh();
         }
     }
 
-    /** Never blocks. */
+    /** Returns the pauses as of the last refresh. Never blocks. */
     public List<ChannelPause> all() {
         return pauses;
     }
 
-    /** Never blocks. */
+    /** Returns the channel's pause as of the last refresh. Never blocks. */
     public Optional<ChannelPause> find(ChannelId channel) {
         return pauses.stream()
                 .filter(pause -> pause.channelId().equals(channel))

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises messages by their Pub/Sub id, for one batch within one transaction.
+ * Detects redelivered messages by their Pub/Sub id, for one batch within one transaction.
  *
- * <p>An id is unique only within a topic, and an emulator counts anew after a restart. So the publish time must match too, or be
- * near with the same content: Pub/Sub's own publish retries share the id but not the time. A different message with a known id is
- * stored as {@code ID#MICROS}.
+ * <p>An id is unique only within a topic, and an emulator reuses ids after a restart. The publish time must therefore
+ * be equal too, or close if the content is equal: Pub/Sub's internal publish retries share the id but not the time. A
+ * different message with a known id is stored as {@code ID#MICROS}.
  */
 final class Redeliveries {
     private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
@@ -32,13 +32,17 @@ final class Redeliveries {
     private final List<ChannelId> channels;
     private final Duration tolerance;
 
-    /** Publish times of the ids that are taken, by rows or by this batch. */
+    /** The publish time for each message id that a stored row or an earlier message of this batch uses. */
     private final Map<String, OffsetDateTime> taken = new HashMap<>();
 
     private final List<NewMessage> fresh = new ArrayList<>();
     private final List<String> duplicateIds = new ArrayList<>();
 
-    /** @param channels whose rows count, the storing channel last */
+    /**
+     * Creates the detector for one batch.
+     *
+     * @param channels the channels whose rows are compared, with the storing channel last
+     */
     Redeliveries(InboxMapper inbox, List<ChannelId> channels, Duration tolerance) {
         this.inbox = inbox;
         this.channels = channels;
@@ -63,7 +67,7 @@ final class Redeliveries {
         return new MessageStore.Deduplicated(fresh, duplicateIds, new ArrayList<>());
     }
 
-    /** The id under which this message is stored already. */
+    /** Returns the id of the stored or batched message that this one is a copy of, if any. */
     private Optional<String> original(NewMessage message) {
         String id = message.messageId();
         String first = ownId(id, message.publishedAt().minus(tolerance));
@@ -96,7 +100,7 @@ final class Redeliveries {
                 && (other.cleared() || published(message.content().attributes()).equals(published(other.attributes())));
     }
 
-    /** Without those that Google's client adds, such as the delivery attempt. */
+    /** Returns the publisher's attributes, without those that Google's client adds, such as the delivery attempt. */
     private static Map<String, String> published(String attributes) {
         return Maps.filterKeys(
                 new InboxContent(null, null, attributes).attributeMap(), name -> !name.startsWith("googclient_"));

@@ -7,14 +7,14 @@ import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * New values of a row.
+ * The new state and column values of an inbox row.
  *
- * @param nextAttempt null leaves it as it is
- * @param expiresAt end of its time to live
- * @param error null leaves it as it is
- * @param waiting since when it waits, null when it does so no longer
- * @param alarm the row has waited longer than {@code policy.buffer.alarmAfter}: this change raises the alarm, once
- * @param awaited what it waits for; null when nothing that comes wakes it
+ * @param nextAttempt null keeps the current value
+ * @param expiresAt the end of the message's time to live
+ * @param error null keeps the current value
+ * @param waiting when the row began to wait; null if it no longer waits
+ * @param alarm whether this change raises the row's one alert for waiting longer than {@code policy.buffer.alarmAfter}
+ * @param awaited the keys by which a new subscription wakes the row; null if none does
  */
 @Internal
 public record RowChange(
@@ -30,11 +30,11 @@ public record RowChange(
         Triggered triggered) {
 
     /**
-     * Since when a row waits. It goes on while the row is looked at in vain, suspended receivers and failures of the
-     * infrastructure included; a row that is repaired begins anew.
+     * When a row began to wait and when it raised its alert. Attempts that find no receiver, a suspended receiver or an
+     * infrastructure failure keep these times; an operator's repair resets them.
      *
-     * @param since first look-up that could not deliver it
-     * @param alarmedAt when it raised the alarm, null while it has not
+     * @param since the first attempt that could not deliver the message
+     * @param alarmedAt null until the alert is raised
      */
     public record WaitTimes(OffsetDateTime since, @Nullable OffsetDateTime alarmedAt) {}
 
@@ -93,7 +93,7 @@ public record RowChange(
                 state, reason, nextAttempt, expiresAt, failedSince, error, since, raised, awaited, triggered);
     }
 
-    /** The same for a row that waits for this. */
+    /** Returns a copy with the match keys by which a new subscription wakes the row. */
     public RowChange awaiting(@Nullable MatchKeys other) {
         return new RowChange(
                 state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, other, triggered);

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks a PostgreSQL table for an upgrade. Every other statement on it queues behind that request, so each attempt has a timeout, and
- * the other nodes get as much time before the next.
+ * Locks a PostgreSQL table for an upgrade. All other statements on the table queue behind the lock request, so each
+ * attempt has a timeout, followed by an equally long pause in which other nodes can work.
  */
 final class UpgradeLock {
 
-    /** They grow, so that slow deliveries can finish. */
+    /** The lock timeout of each attempt. The timeouts grow so that slow deliveries can finish. */
     static final List<Duration> TIMEOUTS =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(20));
 
@@ -31,7 +31,10 @@ final class UpgradeLock {
 
     private UpgradeLock() {}
 
-    /** Within a transaction, which then holds the lock. */
+    /**
+     * Locks the table until the connection's transaction ends, with one attempt per timeout. Throws if all attempts
+     * fail.
+     */
     static void acquire(Connection connection, String table, List<Duration> timeouts) throws SQLException {
         Duration pause = Duration.ZERO;
         for (Duration timeout : timeouts) {

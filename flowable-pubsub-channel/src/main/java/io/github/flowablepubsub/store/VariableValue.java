@@ -4,20 +4,24 @@ import io.github.flowablepubsub.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value as the engine's variable table keeps it: the text 4711 is not the number 4711, and an integer is not a long.
+ * A value as the engine's variable table stores it. Types are significant: the text 4711 is not the number 4711, and an
+ * integer is not a long.
  *
- * @param type name of the engine's variable type
- * @param text counts for the type {@code string}
- * @param number counts for the types {@code integer}, {@code long} and {@code boolean} (1 is true)
- * @param decimal counts for the type {@code double}
+ * @param type the name of the engine's variable type
+ * @param text the value of a {@code string}
+ * @param number the value of an {@code integer}, {@code long} or {@code boolean} (1 is true)
+ * @param decimal the value of a {@code double}
  */
 @Internal
 public record VariableValue(String type, @Nullable String text, @Nullable Long number, @Nullable Double decimal) {
 
-    /** Longer texts the engine keeps elsewhere, and compares nowhere. */
+    /**
+     * The longest comparable string. The engine stores longer ones outside the variable table, where queries can't
+     * match them.
+     */
     public static final int MAX_TEXT = 4000;
 
-    /** Null when a variable with this value can't be compared in the database. */
+    /** Converts a Java value; returns null if a variable with this value can't be compared in the database. */
     public static @Nullable VariableValue of(Object value) {
         if (value instanceof String text) {
             return text.length() > MAX_TEXT ? null : new VariableValue("string", text, null, null);

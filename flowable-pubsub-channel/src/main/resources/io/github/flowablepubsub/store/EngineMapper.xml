@@ -2,7 +2,9 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.EngineMapper">
 
-    <!-- Run by Receivers, so that the engine keeps what it reads. -->
+    <!--
+        Loads an execution and its process instance. Receivers runs it through the engine's session, which caches both.
+    -->
     <select id="waiting" resultMap="org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl.executionResultMap"
             flushCache="true">
         select * from ${prefix}ACT_RU_EXECUTION
@@ -14,7 +16,7 @@
         where ID_ = #{subscriptionId}
     </select>
 
-    <!-- By the engine's index of configurations. The order is no order at all, and costs nothing. -->
+    <!-- Uses the engine's index on CONFIGURATION_, so grouping by that column needs no sort. -->
     <select id="shared" resultType="string" flushCache="true">
         select CONFIGURATION_ from ${prefix}ACT_RU_EVENT_SUBSCR
         where EVENT_TYPE_ = #{eventKey} and CONFIGURATION_ in
@@ -54,9 +56,11 @@
         <foreach collection="definitionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
     </select>
 
-    <!-- The engine has no index on the name of a message, nor on the name or value of a variable. The way from a value to a receiver
-         reads all subscriptions, and of those with the message's name one variable each, or all variables, whichever the database
-         takes for less; the way from an instance to its values goes by indexes alone. -->
+    <!--
+        The engine has no index on message names, or on variable names and values. Finding a receiver by value therefore
+        scans either all subscriptions, with one variable read per subscription to the message, or all variables,
+        whichever the planner prefers. The reverse query, from an instance to its values, uses only indexes.
+    -->
     <select id="receivers" resultType="io.github.flowablepubsub.store.EngineMapper$Receiver" flushCache="true">
         select s.ID_, v.TEXT_
         from ${prefix}ACT_RU_EVENT_SUBSCR s

@@ -86,8 +86,10 @@
         <foreach collection="holders" item="m" open="(" separator="," close=")">#{m.messageId}</foreach>
     </delete>
 
-    <!-- One statement, for it is what an idle node does. The lower bound of the waiting rows keeps H2 from reading all that have no
-         next attempt. -->
+    <!--
+        A single statement for several channels, because idle nodes poll with it. The lower bound on NEXT_ATTEMPT_ keeps
+        H2 from reading all waiting rows that have no next attempt.
+    -->
     <select id="due" resultType="io.github.flowablepubsub.store.InboxMapper$DueRow" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="channels" item="c" index="i" separator=" union all ">
@@ -141,9 +143,11 @@
         for update skip locked
     </select>
 
-    <!-- A statement of its own after the lock: it must see what the last holder did. Its questions are ordered reads of the first
-         row: for "exists" PostgreSQL's generic plan scans the table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY. A paused channel has no open message, so a pause
-    applies to every node from its commit. -->
+    <!--
+        Reads an InboxRow. It is a separate statement after the lane's lock, so that it sees what the previous holder
+        committed. The subqueries use "order by ... limit 1", because for "exists" PostgreSQL's generic plan scans the
+        table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY.
+    -->
     <sql id="rowOfLane">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
@@ -184,22 +188,22 @@
         from ${prefix}FLW_PUBSUB_INBOX r
         where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
             and r.ORDER_KEY_ = #{orderKey}
-  </sql>
+    </sql>
 
-  <!-- A paused channel has no open message, so a pause applies to every node from its commit. -->
-  <select id="oldestOpen" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
-    <include refid="rowOfLane"/>
-      and r.STATE_ = 'OPEN'
+    <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
+    <select id="oldestOpen" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+        <include refid="rowOfLane"/>
+            and r.STATE_ = 'OPEN'
             and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
                 where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
         limit 1
     </select>
 
-  <select id="openRow" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
-    <include refid="rowOfLane"/>
-      and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
-  </select>
+    <select id="openRow" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+        <include refid="rowOfLane"/>
+            and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
+    </select>
 
     <sql id="bodyBytes">coalesce(octet_length(r.PAYLOAD_), octet_length(r.PAYLOAD_BYTES_), 0) BODY_BYTES_</sql>
 
@@ -224,20 +228,20 @@
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
-    <!-- Not guarded by the reason: the statement must wait for a mark that is being committed. -->
-  <update id="unmark">
-    <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
-    set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
-    where <include refid="asSeen"/>
-  </update>
+    <!-- The condition omits REASON_, so that the update waits for an IN_WORK mark that is still being committed. -->
+    <update id="unmark">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+        set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
+        where <include refid="asSeen"/>
+    </update>
 
-  <sql id="asSeen">
-    ID_ = #{seen.id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{seen.state}
-      and ATTEMPTS_ = #{seen.attempts}
-      and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
-  </sql>
+    <sql id="asSeen">
+        ID_ = #{seen.id} and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{seen.state}
+            and ATTEMPTS_ = #{seen.attempts}
+            and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
+    </sql>
 
-  <update id="change">
+    <update id="change">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
         set STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
             REASON_ = #{change.reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR},
@@ -255,30 +259,33 @@
             FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR}
                 else coalesce(#{by,jdbcType=VARCHAR}, FINISHED_BY_) end
         where <include refid="asSeen"/>
-  </update>
+    </update>
 
-    <!-- Of a busy key no more are looked at: it must not make parking dear. -->
+    <!--
+        Earlier messages with a row's event and correlation key. Reads at most 100 rows, to keep parking cheap on a busy
+        key.
+    -->
     <sql id="predecessors">
-    <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
+        <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
             select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
-             <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
+                <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
             from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
             order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
         where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}
             and n.TENANT_ID_ = (select TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
             and n.EVENT_KEY_ = #{eventKey}
-  </sql>
+    </sql>
 
-  <select id="delivered" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
-    <include refid="predecessors"/> and n.STATE_ = 'DONE'
-    order by n.ID_ desc
-  </select>
+    <select id="delivered" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
+        <include refid="predecessors"/> and n.STATE_ = 'DONE'
+        order by n.ID_ desc
+    </select>
 
-  <select id="expired" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
-    <include refid="predecessors"/>
-      and n.STATE_ = 'DISCARDED' and n.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and n.FINISHED_BY_ is null
-    order by n.ID_ desc
-  </select>
+    <select id="expired" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
+        <include refid="predecessors"/>
+            and n.STATE_ = 'DISCARDED' and n.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and n.FINISHED_BY_ is null
+        order by n.ID_ desc
+    </select>
 
     <insert id="addMatchKeys">
         insert into ${prefix}FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_) values
@@ -290,8 +297,10 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </delete>
 
-    <!-- An outer join, though a row without its message never counts: H2 would else begin with all that waits, when its statistics
-         say so. -->
+    <!--
+        The outer join fixes the join order, although match keys without a message never qualify. With an inner join, H2
+        may start from all waiting rows, depending on its statistics.
+    -->
     <select id="waitingFor" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
         select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
         from ${prefix}FLW_PUBSUB_MATCH_KEY k left join ${prefix}FLW_PUBSUB_INBOX i on i.ID_ = k.INBOX_ID_
@@ -345,7 +354,9 @@
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, EVENT_KEY_, PUBLISHED_AT_, ID_ limit 1
     </select>
 
-    <!-- The reason stands in the statement: planned for any reason, PostgreSQL may walk the whole table for one that no row has. -->
+    <!--
+        The reason is a literal: with a generic plan, PostgreSQL may scan the whole table for a reason that no row has.
+    -->
     <select id="waitingPageEnd" resultType="long" flushCache="true">
         select max(ID_) from (
             select ID_ from ${prefix}FLW_PUBSUB_INBOX

@@ -2,10 +2,13 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.OperatorMapper">
 
-    <!-- Asked for the order of ids, MySQL walks the primary key, through all finished rows. -->
+    <!-- Without this hint, MySQL serves "order by ID_" from the primary key, and scans all finished rows. -->
     <sql id="byState"><if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_STATE)</if></sql>
 
-    <!-- Always true. Without it PostgreSQL can't use its partial indexes, and reads all finished rows. -->
+    <!--
+        This condition is always true, but PostgreSQL needs it to use its partial indexes instead of reading all
+        finished rows.
+    -->
     <sql id="partialIndex"><if test="_databaseId == 'postgres'">and ORDER_KEY_ >= ''</if></sql>
 
     <!-- The columns of an InboxMessage, in the order of its components. -->
@@ -28,8 +31,11 @@
         from ${prefix}FLW_PUBSUB_INBOX i
     </sql>
 
-    <!-- The state stands in the statement: planned for any, PostgreSQL uses no index of one. What is concatenated only checks rows
-         that another column finds: H2 and MariaDB would else take its index, and sort. -->
+    <!--
+        The state is a literal, because PostgreSQL's generic plan can't use a partial index for one state. concat()
+        turns a condition into a mere filter on rows found by another column: H2 and MariaDB would otherwise choose the
+        wrong index, and sort.
+    -->
     <select id="page" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="filter.states" item="s" index="n" separator=" union all ">
@@ -97,7 +103,7 @@
         group by AT_ - mod(AT_, 3600000000), STATE_
     </select>
 
-    <!-- Older messages of a lane. -->
+    <!-- Selects the messages that precede a given message in its lane. -->
     <sql id="older">
         select i.ID_, i.PUBLISHED_AT_ from ${prefix}FLW_PUBSUB_INBOX i
         where i.CHANNEL_KEY_ = #{lane.channel.key} and i.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
@@ -107,7 +113,7 @@
                 or i.ID_ &lt; #{id})
     </sql>
 
-    <!-- The oldest of them. -->
+    <!-- Limits a query on one lane and state to its oldest message. -->
     <sql id="first">
         order by i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.STATE_, i.ORDER_KEY_, i.PUBLISHED_AT_, i.ID_ limit 1
     </sql>
@@ -133,8 +139,10 @@
         for update skip locked
     </select>
 
-    <!-- Every order key is beyond a blank; it is the condition of PostgreSQL's partial indexes, of which a mere "not null" does
-         not make sure. -->
+    <!--
+        ORDER_KEY_ >= ' ' holds for every row. It implies the condition of PostgreSQL's partial indexes, and so lets
+        the planner use them. A plain "is not null" does not reliably do that.
+    -->
     <select id="countUnfinished" resultType="io.github.flowablepubsub.store.OperatorMapper$Count" flushCache="true">
         <foreach collection="channels" item="c" index="i" separator=" union all ">
         select max(CHANNEL_KEY_) CHANNEL_KEY_, 'OPEN' STATE_, count(*) ROWS_ from (
@@ -162,10 +170,12 @@
         </foreach>
     </select>
 
-    <!-- How long ago something was, in microseconds. -->
+    <!-- The time since AT_ in microseconds, by the database's clock. -->
     <sql id="age"><include refid="pubsub.clock"/> - <include refid="pubsub.micros"><property name="column" value="AT_"/></include> AGE_</sql>
 
-    <!-- The reason stands in the statement, as in InboxMapper.waitingPageEnd. -->
+    <!--
+        The reason is a literal: with a generic plan, PostgreSQL may scan the whole table for a reason that no row has.
+    -->
     <sql id="oldestWaiting">
         union all select 'WAITING' STATE_, <include refid="age"/> from (
             select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
