@@ -360,10 +360,14 @@ public final class MessageRepair {
     private static @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
-            if (!session.lock(row.lane())) {
+            Lane lane = row.lane();
+            if (!session.lock(lane)) {
                 return null;
             }
             row = session.operators().message(seen.id());
+            if (row != null && !row.lane().equals(lane)) {
+                return null; // the relay has moved it meanwhile, so this is the wrong lock
+            }
         }
         if (row == null || !row.seen().equals(seen)) {
             throw notAsSeen(session, seen.id());

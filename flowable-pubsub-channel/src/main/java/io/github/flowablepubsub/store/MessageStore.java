@@ -176,12 +176,12 @@ public final class MessageStore {
         }
         actions.edit(row.id(), edited);
 
-        Deduplicated result = takeKeyAgain(session, edited, policy);
         // Do not park for a conflict with the row's own original, or for one that the row was already parked for.
         String wanted = edited.dedupKey();
         boolean accepted = wanted != null
                 && (wanted.equals(held.original())
                         || conflictKey(wanted, held.bodyHash(), row.eventKey()).equals(current));
+        Deduplicated result = takeKeyAgain(session, edited, accepted ? new KeyPolicy(policy.window(), false) : policy);
         if (accepted && !result.fresh().isEmpty()) {
             result = fresh(edited, result.fresh().get(0).dedupKey());
         }

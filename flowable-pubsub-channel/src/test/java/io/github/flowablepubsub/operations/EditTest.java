@@ -77,6 +77,21 @@ class EditTest {
     }
 
     @Test
+    void anEditedConflictIsDeliveredAfterItsChannelBeganToIgnoreConflicts() {
+        lab.channel("orders", BY_KEY);
+        lab.message(publish("A-1", "first"), "WAITING");
+        InboxMessage conflict = lab.message(publish("A-1", "second"), "PARKED");
+        lab.deploy(
+                "orders",
+                "{'deduplication': {'key': 'correlationKey', 'onConflict': 'ignore'}}",
+                "{'maxOutstandingMessages': 500}");
+        soon().until(() -> lab.log.all().contains("INFO Channel orders consumes no more"));
+
+        assertThat(edit(conflict, body("paid", "A-1", "corrected")))
+                .isEqualTo(new RepairResult.Done(conflict.id(), MessageState.OPEN));
+    }
+
+    @Test
     void anEditIntoTheBodyOfADeliveredCorrectionIsADuplicate() {
         lab.channel("orders", BY_KEY);
         InboxMessage wrong = park(publish("A-1", "wrong"));
