@@ -16,6 +16,7 @@ import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.Triggered;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -383,5 +384,19 @@ public class Correlator {
             return List.of();
         }
         return route.find().stream().limit(limit).map(receivers::details).toList();
+    }
+
+    /**
+     * Returns whether a subscription for the message exists that was created by this time. Changes nothing. Unique starts do not count:
+     * they take a message only once their instance has ended, and that time is not known.
+     */
+    public boolean hadReceiverAt(RegisteredChannel channel, Incoming message, OffsetDateTime time) {
+        return reader.readUnfiltered(channel, message) instanceof ReadResult.Events read
+                && read.events().stream()
+                        .map(event -> route(event, channel.config()))
+                        .filter(route -> route.obstacle() == null)
+                        .flatMap(route -> route.find().stream())
+                        .anyMatch(found -> !found.getCreated().toInstant().isAfter(time.toInstant())
+                                && !receivers.isUniqueStart(found));
     }
 }

@@ -145,7 +145,9 @@ final class DeliveryAttempt {
     }
 
     private Outcome correlateUnlessExpired(InboxSession session, InboxRow message, LaneOrder order) {
-        if (message.expired() && new Expiry(session, message, channel).hasExpiredWaiting()) {
+        if (message.expired()
+                && new Expiry(session, message, channel)
+                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(channel, load(session, message), time))) {
             String event = String.valueOf(message.eventKey());
             return message.reason() == Reason.NO_EVENT_DEFINITION
                     ? Outcome.unknownEvent(event)

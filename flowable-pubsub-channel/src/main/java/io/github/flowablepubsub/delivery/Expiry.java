@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +59,16 @@ final class Expiry {
     }
 
     /**
-     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was
-     * opened in time gets its attempt, however long the relay takes to reach it.
+     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was opened in time gets
+     * its attempt, however long the relay takes to reach it. So does one whose receiver came in time, but whose wake-up was lost or late.
      */
-    boolean hasExpiredWaiting() {
-        return row.expired() && !end().isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
+    boolean hasExpiredWaiting(Predicate<OffsetDateTime> hadReceiverAt) {
+        if (!row.expired()) {
+            return false;
+        }
+        OffsetDateTime end = end();
+        boolean openedInTime = end.isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
+        return !openedInTime && !(row.reason() == Reason.NO_MATCH && !row.cleared() && hadReceiverAt.test(end));
     }
 
     /** Returns when the time to live ends. */
