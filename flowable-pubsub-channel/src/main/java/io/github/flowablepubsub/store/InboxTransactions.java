@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.apache.ibatis.builder.xml.XMLMapperBuilder;
@@ -119,7 +120,7 @@ public final class InboxTransactions {
             return execute(command);
         } catch (RuntimeException | Error failure) {
             T result = command.resultAtCommit();
-            if (result == null || !call(session -> isCommitted.test(session, result))) {
+            if (result == null || !isConfirmed(session -> isCommitted.test(session, result))) {
                 throw failure;
             }
             log.warn(
@@ -130,6 +131,16 @@ public final class InboxTransactions {
             log.debug("Failure after the commit", failure);
             command.runSkippedCallbacks();
             return result;
+        }
+    }
+
+    /** Returns false if the database can't be asked, so that the caller handles the original failure. */
+    private boolean isConfirmed(Predicate<InboxSession> check) {
+        try {
+            return call(check::test);
+        } catch (RuntimeException e) {
+            log.debug("Can't find out whether the transaction was committed", e);
+            return false;
         }
     }
 

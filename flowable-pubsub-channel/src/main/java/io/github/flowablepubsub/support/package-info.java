@@ -1,6 +1,5 @@
 /**
- * Helpers that several packages share: threads, log limits, cause chains and text. Apart from the {@code Internal}
- * annotation, it depends on nothing else in the plugin.
+ * Helpers that several packages share: threads, log limits, cause chains and text. It depends on no other package.
  */
 @NullMarked
 package io.github.flowablepubsub.support;

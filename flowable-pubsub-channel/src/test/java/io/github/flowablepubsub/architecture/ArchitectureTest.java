@@ -90,7 +90,6 @@ class ArchitectureTest {
             publisher -> channel
             publisher -> connection
             publisher -> events
-            publisher -> pipeline
             publisher -> support
             relay -> capacity
             relay -> channel

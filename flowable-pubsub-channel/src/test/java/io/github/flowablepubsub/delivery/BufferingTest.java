@@ -54,6 +54,9 @@ public class BufferingTest {
     /** Not only after alarmAfter; of many that begin to wait at once, some and their number. */
     @Test
     public void aMessageThatNobodyWaitsForIsLoggedOnce_andAFloodOfThemInOneLine() {
+        // A restart begins a new period of the log limit, of which other tests have used a part.
+        lab.node.pubsub.stop();
+        lab.node.pubsub.start();
         try (LogLines lines = new LogLines()) {
             String id = lab.publish("lang", Models.completion("niemand", 7));
             Lab.eventually("logged", () -> lines.all().stream()

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.subscriber;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.FragileSource;
@@ -175,8 +176,12 @@ class DirectOutageTest {
         fragile.heal();
         server.awaitEmpty(SUB, Duration.ofSeconds(60));
         assertThat(tasks()).isEqualTo(1);
-        Lab.eventually("counted", () -> inbox.rows().get(0).duplicates() == 1);
-        assertThat(node().pubsub.consumers().get(0).duplicates()).isEqualTo(1);
+        // Either the node finds its own commit and acks, or Pub/Sub redelivers and it finds a duplicate.
+        Lab.eventually("counted", () -> {
+            ConsumerStatus consumer = node().pubsub.consumers().get(0);
+            return consumer.stored() + consumer.duplicates() == 1
+                    && inbox.rows().get(0).duplicates() == consumer.duplicates();
+        });
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.subscriber;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -81,10 +83,20 @@ class RestoredOptionsTest {
         await().until(() -> lab.server.stats("backlog-sub").openStreams() == 0);
 
         String late = lab.publish("backlog", Models.completion("late", 1));
-        IntStream.range(0, 3).forEach(i -> lab.startOrder("auftrag-ausfuehrung", "b" + i));
         await().during(Duration.ofSeconds(3)).until(() -> lab.server.unacked("backlog-sub") == 1);
 
-        lab.startOrder("auftrag-ausfuehrung", "b3");
+        // While rows are open, the backlog has to fall below half. A pause of the deliveries keeps them open.
+        ChannelId channel = new ChannelId("backlog", "");
+        lab.node.pubsub.inbox().pause(channel, ChannelPause.Scope.DELIVERY, "erika", "test");
+        IntStream.range(0, 5).forEach(i -> lab.startOrder("auftrag-ausfuehrung", "b" + i));
+        await().until(() ->
+                lab.inbox.rows("CHANNEL_KEY_ = 'backlog' and STATE_ = 'OPEN'").size() == 5);
+        lab.inbox.sql("delete from FLW_PUBSUB_INBOX where CORRELATION_KEY_ in ('b0', 'b1', 'b2')");
+        await().during(Duration.ofSeconds(3)).until(() -> lab.server.unacked("backlog-sub") == 1);
+
+        lab.inbox.sql("delete from FLW_PUBSUB_INBOX where CORRELATION_KEY_ = 'b3'");
+        lab.inbox.messageInState(late, "OPEN");
+        lab.node.pubsub.inbox().resume(channel, "erika", null);
         lab.inbox.messageInState(late, "WAITING");
     }
 }
