@@ -47,6 +47,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The inbox in the browser, after the sample's story: an operator looks, and repairs what it left. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -326,6 +327,36 @@ class ConsoleTest {
                 .redeliver(app.getBean(Surroundings.class).subscription());
         await().atMost(PATIENCE).until(() -> app.getBean(Surroundings.class).unacked() == 0);
         isInvoicedOnce("A-4711");
+    }
+
+    @Test
+    @Order(7)
+    void aWaitingTypoIsEditedBeforeItIsParked() throws IOException {
+        startUnanswered("A-4712");
+        app.getBean(ServiceProvider.class).complete("A-47l2", 5);
+        // The sample's time to live is shorter than the browser may need.
+        await().atMost(PATIENCE)
+                .until(() -> app.getBean(JdbcTemplate.class)
+                                .update("update FLW_PUBSUB_INBOX set EXPIRES_AT_ = dateadd(hour, 1, current_timestamp),"
+                                        + " NEXT_ATTEMPT_ = dateadd(hour, 1, current_timestamp)"
+                                        + " where CORRELATION_KEY_ = 'A-47l2' and STATE_ = 'WAITING'")
+                        == 1);
+        browser.open(page + "#/"
+                + inbox().find(InboxFilter.UNFINISHED.withCorrelationKey("A-47l2"), 0, 1)
+                        .messages()
+                        .get(0)
+                        .id());
+        browser.textWith("It waits for a subscription.*Edit and retry");
+        browser.picture("console-waiting", 600);
+        press("Edit and retry");
+        browser.type(
+                By.name("payload"),
+                Keys.chord(Keys.CONTROL, "a") + "{\"auftragId\": \"A-4712\", \"erledigtePositionen\": 5}");
+        browser.click(By.xpath("//button[text()='Preview']"));
+        browser.textWith("Matches A-4712 at wartenAufAbschluss");
+        confirm("typo in the order number");
+        browser.textWith("The message was edited and retried");
+        isInvoicedOnce("A-4712");
     }
 
     @Test
