@@ -25,7 +25,6 @@ class ArchitectureTest {
             """
             capacity -> channel
             capacity -> inbox
-            capacity -> store
             channel -> inbox
             channel -> reading
             channel -> store
