@@ -161,7 +161,10 @@ class DeploymentTest {
 
         for (String page : List.of(
                 "a-message-hangs.md", "monitoring.md", "operations.md", "bpmn-messages.md", "install-and-remove.md")) {
-            baseline.documentedSql(page, "[\\w -]+").forEach(shipments.jdbc::execute);
+            // One block is only a condition, to be put into the statement before it.
+            baseline.documentedSql(page, "[\\w -]+").stream()
+                    .map(sql -> sql.startsWith("WHERE") ? "SELECT ID_ FROM FLW_PUBSUB_INBOX " + sql : sql)
+                    .forEach(shipments.jdbc::execute);
         }
 
         // The last page removes the plugin. A release that knows no revision leaves that property.
