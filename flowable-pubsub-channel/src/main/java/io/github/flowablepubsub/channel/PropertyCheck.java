@@ -9,13 +9,13 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.github.flowablepubsub.channel.Property.Text;
+import io.github.flowablepubsub.support.NearMiss;
 import io.github.flowablepubsub.support.Texts;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
@@ -416,33 +415,11 @@ final class PropertyCheck {
         return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Finds the known name that a misspelled one probably means, comparing only the last segment of paths. */
-    private static Optional<String> nearest(String name, Collection<String> known) {
-        String last = lastName(name);
-        return last.length() > MAX_LENGTH
-                ? Optional.empty()
-                : known.stream()
-                        .filter(one -> distance(last, lastName(one)) <= 1 + last.length() / 4)
-                        .min(Comparator.comparingInt(one -> distance(last, lastName(one))));
-    }
-
     /**
-     * Returns the Levenshtein distance of two names, ignoring case and anything after a colon, as in
-     * {@code payload:NAME}.
+     * Finds the known name that a misspelled one probably means. Compares only the last segment of a path, and ignores
+     * anything after a colon, as in {@code payload:NAME}.
      */
-    private static int distance(String name, String known) {
-        String a = name.split(":", 2)[0].toLowerCase(Locale.ROOT);
-        String b = known.split(":", 2)[0].toLowerCase(Locale.ROOT);
-        int[] above = IntStream.rangeClosed(0, b.length()).toArray();
-        for (int i = 1; i <= a.length(); i++) {
-            int[] row = new int[above.length];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int changed = above[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                row[j] = Math.min(changed, 1 + Math.min(above[j], row[j - 1]));
-            }
-            above = row;
-        }
-        return above[b.length()];
+    private static Optional<String> nearest(String name, Collection<String> known) {
+        return NearMiss.closest(name, known, one -> lastName(one).split(":", 2)[0]);
     }
 }
