@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.reading.Gzip;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
 
@@ -28,6 +30,21 @@ public record RegisteredChannel(
 
     public InboundEventProcessingPipeline pipeline() {
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
+    }
+
+    /**
+     * Returns whether the channel's Avro or Protobuf schema has a place for a field of an event. Returns true whenever
+     * that is unknown: without a schema, with a payload extractor, for a field that is mapped to an attribute, and
+     * inside a map, a {@code Struct} or an {@code Any}. Header, metadata and full-payload fields need no such place.
+     *
+     * @param fieldNameOrJsonPointer a field's name, to which the event's {@code mapping} applies, or a pointer from the
+     *     top of the body
+     */
+    public boolean canFill(String eventKey, String fieldNameOrJsonPointer) {
+        MappingSettings mapping = config.mapping();
+        return !(model.decoder instanceof SchemaDecoder schema)
+                || config.payloadExtractorDelegateExpression() != null
+                || schema.canFill(mapping == null ? Mapping.NONE : mapping.of(eventKey), fieldNameOrJsonPointer);
     }
 
     /** Returns the extra bytes that a gzip body takes while it is read; 0 for an uncompressed body. */

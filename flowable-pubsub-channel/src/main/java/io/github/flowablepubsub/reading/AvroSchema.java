@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.avro.Schema;
@@ -61,6 +62,28 @@ final class AvroSchema extends TopicSchema {
     @Override
     public TopicSchema revision(String resource) {
         return new AvroSchema(schema(load(resource)), writer);
+    }
+
+    @Override
+    boolean has(List<String> path) {
+        return has(renamed, path);
+    }
+
+    private static boolean has(Schema schema, List<String> path) {
+        if (path.isEmpty()) {
+            return true;
+        }
+        List<String> rest = path.subList(1, path.size());
+        return switch (schema.getType()) {
+            case RECORD -> {
+                Schema.Field field = schema.getField(path.get(0));
+                yield field != null && has(field.schema(), rest);
+            }
+            case UNION -> schema.getTypes().stream().anyMatch(branch -> has(branch, path));
+            case ARRAY -> isIndex(path.get(0)) && has(schema.getElementType(), rest);
+            case MAP -> true;
+            default -> false;
+        };
     }
 
     @Override

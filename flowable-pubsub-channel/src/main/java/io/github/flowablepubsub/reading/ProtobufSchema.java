@@ -85,6 +85,11 @@ final class ProtobufSchema extends TopicSchema {
     }
 
     @Override
+    boolean has(List<String> path) {
+        return ProtobufSource.has(type, path);
+    }
+
+    @Override
     TreeSource binary(byte[] body, Limits limits) {
         try {
             ProtobufSize.check(body, type, limits);

@@ -30,6 +30,35 @@ record ProtobufSource(Message root) implements TreeSource {
      */
     @Override
     public String alias(String name) {
+        return camelCase(name);
+    }
+
+    /** Returns whether a message of the type can have a value at the path; true if that depends on the message. */
+    static boolean has(Descriptor type, List<String> path) {
+        String file = type.getFile().getName();
+        if (path.isEmpty() || file.matches("google/protobuf/(struct|any)\\.proto")) {
+            return true;
+        }
+        String name = path.get(0);
+        return !WELL_KNOWN.matcher(file).matches()
+                && type.getFields().stream()
+                        .filter(field -> name.equals(field.getName()) || name.equals(camelCase(field.getName())))
+                        .anyMatch(field -> has(field, path.subList(1, path.size())));
+    }
+
+    private static boolean has(FieldDescriptor field, List<String> path) {
+        if (path.isEmpty() || field.isMapField()) {
+            return true;
+        } else if (field.isRepeated() && !TopicSchema.isIndex(path.get(0))) {
+            return false;
+        }
+        List<String> rest = path.subList(field.isRepeated() ? 1 : 0, path.size());
+        return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? has(field.getMessageType(), rest)
+                : rest.isEmpty();
+    }
+
+    private static String camelCase(String name) {
         return name.contains("_") ? CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, name) : name;
     }
 

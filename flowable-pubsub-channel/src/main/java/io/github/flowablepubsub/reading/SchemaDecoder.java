@@ -1,7 +1,11 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import io.github.flowablepubsub.Internal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,28 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
         }
         throw new UnreadableException(
                 "Attribute " + ENCODING + " is neither BINARY nor JSON; check the topic's schema settings");
+    }
+
+    /**
+     * Returns whether the main schema or a listed revision has a place for a field; true if that depends on the message.
+     *
+     * @param fieldNameOrJsonPointer a pointer from the top of the body, or a field's name, to which the mapping applies
+     */
+    public boolean canFill(Mapping mapping, String fieldNameOrJsonPointer) {
+        Location location = fieldNameOrJsonPointer.startsWith("/")
+                ? Location.at(fieldNameOrJsonPointer)
+                : mapping.location(new EventPayload(fieldNameOrJsonPointer, null));
+        if (location == null) {
+            return true;
+        }
+        List<String> path = new ArrayList<>();
+        for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
+            path.add(rest.getMatchingProperty());
+        }
+        if (location.child() != null) {
+            path.add(location.child());
+        }
+        return schema.has(path) || revisions.values().stream().anyMatch(revision -> revision.has(path));
     }
 
     private TopicSchema writer(@Nullable String revision) {

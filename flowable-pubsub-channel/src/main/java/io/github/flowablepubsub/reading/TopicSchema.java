@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.util.ReflectUtil;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,13 @@ public abstract class TopicSchema {
 
     /** Loads another revision of this schema, for messages that were written with that revision. */
     public abstract TopicSchema revision(String resource);
+
+    /** Returns whether a message can have a value at the path of member names and indexes; true if that is unknown. */
+    abstract boolean has(List<String> path);
+
+    static boolean isIndex(String segment) {
+        return segment.matches("0|[1-9][0-9]*");
+    }
 
     abstract TreeSource binary(byte[] body, Limits limits);
 
