@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** One topic. Its lock makes the order of publication the same for all its subscriptions. */
 final class LiveTopic {
@@ -19,13 +20,15 @@ final class LiveTopic {
 
     private final Topic config;
     private final Supplier<Timestamp> clock;
+    private final UnaryOperator<PubsubMessage> stamp;
     private final Set<LiveSubscription> subscriptions = new LinkedHashSet<>();
     private final Deque<PubsubMessage> latest = new ArrayDeque<>();
     private long latestBytes;
 
-    LiveTopic(Topic config, Supplier<Timestamp> clock) {
+    LiveTopic(Topic config, Supplier<Timestamp> clock, UnaryOperator<PubsubMessage> stamp) {
         this.config = config;
         this.clock = clock;
+        this.stamp = stamp;
     }
 
     Topic config() {
@@ -54,7 +57,7 @@ final class LiveTopic {
     /** Hands the messages to all subscriptions; returns their ids in order. */
     List<String> publish(List<PubsubMessage> messages) {
         Limits.requirePublishable(messages);
-        return accept(messages);
+        return accept(messages.stream().map(stamp).toList());
     }
 
     /** Publishes messages without checking Pub/Sub's limits, which this server's own dead letters may exceed. */

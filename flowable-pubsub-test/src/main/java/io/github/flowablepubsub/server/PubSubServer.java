@@ -1,7 +1,10 @@
 package io.github.flowablepubsub.server;
 
 import com.google.protobuf.ByteString;
+import com.google.pubsub.v1.Encoding;
 import com.google.pubsub.v1.PubsubMessage;
+import com.google.pubsub.v1.Schema;
+import com.google.pubsub.v1.SchemaSettings;
 import com.google.pubsub.v1.Topic;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -23,8 +26,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>It supports topics, subscriptions, publishing, streaming and unary pull, acks, nacks, ack deadlines, ordering
  * keys, dead-letter and retry policies, exactly-once delivery, message retention and seek to a time. Filters, push,
- * snapshots and schemas are refused with {@code UNIMPLEMENTED}, never silently ignored. Messages are kept until they
- * are acked, their retention ends, or the server is closed.
+ * snapshots and schema administration are refused with {@code UNIMPLEMENTED}, never silently ignored; tests set up
+ * schemas with {@link #commitSchema}. Messages are kept until they are acked, their retention ends, or the server is
+ * closed.
  *
  * <p>Names may be short ({@code orders}, in project {@value #PROJECT}) or full ({@code projects/P/topics/orders}). All
  * methods are thread safe. Where Pub/Sub would return an error, they throw an {@link io.grpc.StatusRuntimeException}
@@ -52,6 +56,7 @@ public final class PubSubServer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Registry registry;
+    private final SchemaService schemas = new SchemaService();
     private final Timers timers;
     private final Server server;
 
@@ -65,6 +70,7 @@ public final class PubSubServer implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .addService(new PublisherService(registry))
                 .addService(new SubscriberService(registry, timers))
+                .addService(schemas)
                 .addService(new IamService().definition())
                 .build();
     }
@@ -126,6 +132,38 @@ public final class PubSubServer implements AutoCloseable {
         String name = ResourceNames.topic(topic);
         registry.createTopic(Topic.newBuilder().setName(name).build());
         return name;
+    }
+
+    /**
+     * Creates a topic with a schema. Its messages are not validated. Each gets the attributes
+     * {@code googclient_schemaname}, {@code googclient_schemaencoding} and {@code googclient_schemarevisionid}; the last
+     * names the latest revision, unless the message is published with that attribute.
+     *
+     * @param schema a name that was passed to {@link #commitSchema}
+     * @return the topic's full name
+     * @throws io.grpc.StatusRuntimeException if the topic exists, the schema does not, or the name is invalid
+     */
+    public String createTopic(String topic, String schema, Encoding encoding) {
+        String name = ResourceNames.topic(topic);
+        SchemaSettings settings = SchemaSettings.newBuilder()
+                .setSchema(schemas.find(ResourceNames.schema(schema)).getName())
+                .setEncoding(encoding)
+                .build();
+        registry.createTopic(
+                Topic.newBuilder().setName(name).setSchemaSettings(settings).build(),
+                message -> schemas.stamp(message, settings));
+        return name;
+    }
+
+    /**
+     * Adds a revision to a schema, which is created if it does not exist. Clients can fetch the revision with
+     * {@code GetSchema}. The definition is not validated.
+     *
+     * @return the revision ID
+     * @throws io.grpc.StatusRuntimeException if the name is invalid
+     */
+    public String commitSchema(String schema, Schema.Type type, String definition) {
+        return schemas.commit(ResourceNames.schema(schema), type, definition);
     }
 
     /**
@@ -258,6 +296,21 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
+     * Simulates an outage or a missing permission: refuses to fetch a schema's revisions with the status, until
+     * {@link #healSchema} is called.
+     *
+     * @throws IllegalArgumentException if the status is OK
+     */
+    public void failSchema(String schema, Status status) {
+        schemas.fail(ResourceNames.schema(schema), status);
+    }
+
+    /** Ends the failure that {@link #failSchema} started for a schema. Does nothing if there is none. */
+    public void healSchema(String schema) {
+        schemas.heal(ResourceNames.schema(schema));
+    }
+
+    /**
      * Redelivers every message that a subscription has delivered, acked or not, with the same message id and in order
      * within its ordering key. Earlier ack ids become invalid. The latest 10,000 acked messages are remembered for
      * this, up to 64 MiB.
@@ -284,11 +337,12 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Removes all messages, and ends the faults of {@link #failStreams} and {@link #loseAcks}. Topics, subscriptions,
-     * their counters and open streams stay. Blocks for up to five seconds per subscription while a connected client
-     * acks or nacks its outstanding messages.
+     * Removes all messages, and ends the faults of {@link #failStreams}, {@link #failSchema} and {@link #loseAcks}.
+     * Topics, schemas, subscriptions, their counters and open streams stay. Blocks for up to five seconds per
+     * subscription while a connected client acks or nacks its outstanding messages.
      */
     public void reset() {
+        schemas.healAll();
         registry.reset();
     }
 

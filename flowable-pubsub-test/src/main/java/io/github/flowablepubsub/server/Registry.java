@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** All topics and subscriptions by full name. Creation and deletion are mutually exclusive; reads never block. */
 final class Registry implements DeadLetterTopics {
@@ -32,9 +33,14 @@ final class Registry implements DeadLetterTopics {
     }
 
     synchronized Topic createTopic(Topic config) {
-        ResourceNames.requireTopic(config.getName());
         SupportedFields.require(config);
-        if (topics.putIfAbsent(config.getName(), new LiveTopic(config, this::now)) != null) {
+        return createTopic(config, UnaryOperator.identity());
+    }
+
+    /** Creates a topic that passes each published message through the given function. */
+    synchronized Topic createTopic(Topic config, UnaryOperator<PubsubMessage> stamp) {
+        ResourceNames.requireTopic(config.getName());
+        if (topics.putIfAbsent(config.getName(), new LiveTopic(config, this::now, stamp)) != null) {
             throw Errors.exists(config.getName());
         }
         return config;

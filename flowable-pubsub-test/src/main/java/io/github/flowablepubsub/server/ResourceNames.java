@@ -2,7 +2,7 @@ package io.github.flowablepubsub.server;
 
 import java.util.regex.Pattern;
 
-/** Short and full names of topics and subscriptions, and Pub/Sub's rules for them. */
+/** Short and full names of topics, subscriptions and schemas, and Pub/Sub's rules for them. */
 final class ResourceNames {
 
     /** What a subscription shows as its topic after the topic was deleted. */
@@ -11,6 +11,7 @@ final class ResourceNames {
     private static final String ID = "(?!goog)[A-Za-z][-A-Za-z0-9_.~+%]{2,254}";
     private static final Pattern TOPIC = Pattern.compile("projects/[^/]+/topics/" + ID);
     private static final Pattern SUBSCRIPTION = Pattern.compile("projects/[^/]+/subscriptions/" + ID);
+    private static final Pattern SCHEMA = Pattern.compile("projects/[^/]+/schemas/" + ID);
     private static final Pattern PROJECT = Pattern.compile("projects/[^/]+");
 
     private ResourceNames() {}
@@ -21,6 +22,14 @@ final class ResourceNames {
 
     static String subscription(String name) {
         return full(name, "subscriptions");
+    }
+
+    static String schema(String name) {
+        return full(name, "schemas");
+    }
+
+    static void requireSchema(String name) {
+        require(SCHEMA, name, "projects/P/schemas/S");
     }
 
     static void requireTopic(String name) {
