@@ -22,7 +22,8 @@ final class Nothing extends Correlator {
         super(
                 node.configuration(),
                 node.eventRegistry(),
-                new MessageReader(definitions, new DelegateExpressions(node.eventRegistry())),
+                new MessageReader(
+                        definitions, new DelegateExpressions(node.eventRegistry()), (channel, revision) -> ""),
                 definitions,
                 Tracing.NONE);
     }

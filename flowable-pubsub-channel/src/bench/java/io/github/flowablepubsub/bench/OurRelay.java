@@ -107,7 +107,9 @@ record OurRelay(boolean handedOver) implements Side {
                 new DeliveryReporter(new EventPublisher(List.of(), Node.done(done))));
         var capacity = new NodeCapacity(new Concurrency(threads, threads, threads), Long.MAX_VALUE, node.channels());
         var reader = new MessageReader(
-                new EventDefinitions(node.eventRegistry()), new DelegateExpressions(node.eventRegistry()));
+                new EventDefinitions(node.eventRegistry()),
+                new DelegateExpressions(node.eventRegistry()),
+                (channel, revision) -> "");
         return new SweptRelay(
                 new Relay(context, capacity, new Rekeying(reader, node.store()), SWEEP_INTERVAL, channel -> false));
     }

@@ -41,6 +41,8 @@ public record SchemaSettings(
         revisions.forEach((id, file) -> known.put(id, schema.revision(file)));
         if (revisionId != null) {
             known.putIfAbsent(revisionId, schema);
+        } else if (!avro) {
+            known.putIfAbsent(SchemaDecoder.ANY_REVISION, schema);
         }
         return new SchemaDecoder(schema, known, Objects.requireNonNullElse(encoding, "binary"));
     }

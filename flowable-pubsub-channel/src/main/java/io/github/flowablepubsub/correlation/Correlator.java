@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.Triggered;
@@ -331,7 +332,13 @@ public class Correlator {
 
     private Route routeByHand(RegisteredChannel channel, Supplier<ReadResult> read) {
         definitions.refresh();
-        if (!(read.get() instanceof ReadResult.Events events) || events.events().size() != 1) {
+        ReadResult reading;
+        try {
+            reading = read.get();
+        } catch (SchemaUnavailableException e) {
+            throw new NotReceivingException("The message can't be read now. " + e.getMessage());
+        }
+        if (!(reading instanceof ReadResult.Events events) || events.events().size() != 1) {
             throw new NotReceivingException(
                     "The message is not read as one event of a definition that is deployed, as a"
                             + " chosen receiver needs it");

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.InboxMapper;
@@ -264,6 +265,9 @@ final class DeliveryAttempt {
     Undelivered failure(Throwable failure) {
         if (outcome instanceof Undelivered unreadable && unreadable.reason() == Reason.UNREADABLE) {
             return unreadable; // the read failure also broke the transaction
+        }
+        if (failure instanceof SchemaUnavailableException) {
+            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         }
         String error = describe(failure);
         if (classifier.kind(failure) != FailureKind.PROCESS

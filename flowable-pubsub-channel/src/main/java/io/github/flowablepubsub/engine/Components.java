@@ -4,6 +4,7 @@ import io.github.flowablepubsub.capacity.Concurrency;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.connection.SchemaClient;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
@@ -97,7 +98,7 @@ final class Components {
 
         // Reading
         definitions = new EventDefinitions(registry);
-        reader = new MessageReader(definitions, connections.beans());
+        reader = new MessageReader(definitions, connections.beans(), new SchemaClient(connections)::definition);
 
         // Delivering
         capacity = new NodeCapacity(concurrency(settings, engine.getDataSource()), messageMemory(settings), channels);

@@ -60,7 +60,10 @@ public enum Reason {
             "The process failed on every delivery attempt, and was rolled back.",
             "Fix the process or what it calls."),
     /** The database, a connection or a lock failed. The delivery is retried without a limit. */
-    INFRASTRUCTURE_FAILED(Wording.MAY_QUOTE, "The database failed during delivery.", "Check that it is available."),
+    INFRASTRUCTURE_FAILED(
+            Wording.MAY_QUOTE,
+            "The database or the schema service failed during delivery.",
+            "Check that it is available."),
     /**
      * A delivery has been running for a second or more. If the next attempt finds this reason, the node died during
      * that delivery.

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
@@ -112,8 +113,12 @@ public final class MessageEditor {
         }
         reader.refresh();
         Incoming message = content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
-        KeyReader.Result read =
-                new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
+        KeyReader.Result read;
+        try {
+            read = new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
+        } catch (SchemaUnavailableException e) {
+            return new Refused("The edited message can't be read now. " + e.getMessage());
+        }
         if (read.reading() instanceof ReadResult.Events events) {
             return new Accepted(channel, events.events(), read.row(channel.id(), message, content, null, null));
         } else if (read.reading() instanceof ReadResult.Unreadable unreadable) {

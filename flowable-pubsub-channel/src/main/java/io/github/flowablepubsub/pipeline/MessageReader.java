@@ -17,6 +17,7 @@ import io.github.flowablepubsub.reading.JsonVariables;
 import io.github.flowablepubsub.reading.Limits;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
+import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,14 +54,20 @@ public final class MessageReader {
 
     private final EventDefinitions definitions;
     private final DelegateExpressions beans;
+    private final SchemaRevisions revisions;
 
     /** By the identity of the model, so that a redeployed channel warns anew. */
     private final Map<PubSubInboundChannelModel, ChannelWarnings> warnings =
             new MapMaker().weakKeys().makeMap();
 
-    public MessageReader(EventDefinitions definitions, DelegateExpressions beans) {
+    public MessageReader(EventDefinitions definitions, DelegateExpressions beans, SchemaRevisions.Service schemas) {
         this.definitions = definitions;
         this.beans = beans;
+        this.revisions = new SchemaRevisions(schemas);
+    }
+
+    public SchemaRevisions revisions() {
+        return revisions;
     }
 
     private ChannelWarnings warningsOf(RegisteredChannel channel) {
@@ -77,6 +84,7 @@ public final class MessageReader {
      *
      * @throws RuntimeException if the database failed, which says nothing about the message. {@link OutOfMemoryError}
      *     and {@link LinkageError} are thrown for the same reason, even if a bean has wrapped them
+     * @throws SchemaUnavailableException if the message's schema revision is not available yet
      */
     public ReadResult read(RegisteredChannel channel, Incoming message) {
         return read(channel, message, eventKey -> {});
@@ -160,7 +168,7 @@ public final class MessageReader {
         return reading;
     }
 
-    private static Body open(
+    private Body open(
             DefaultInboundEventProcessingPipeline<Object> pipeline,
             RegisteredChannel channel,
             Incoming message,
@@ -171,6 +179,9 @@ public final class MessageReader {
                     case RAW -> Decoder.raw();
                     default -> Decoder.json(pipeline::deserialize);
                 });
+        if (decoder instanceof SchemaDecoder schema) {
+            decoder = revisions.decoder(channel, schema, message.attributes());
+        }
         Limits limits = channel.config().readingLimits();
         // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much
         // it fetches.

@@ -8,7 +8,7 @@ import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Separates failures caused by a message's content from those of the JVM, the class path or the database. */
+/** Separates failures caused by a message's content from those of the JVM, the class path or the infrastructure. */
 final class ReadFailures {
 
     private static final int MAX_CAUSES_SHOWN = 5;
@@ -16,7 +16,7 @@ final class ReadFailures {
 
     private ReadFailures() {}
 
-    /** Describes the failure, or throws it if the JVM, the class path or the database caused it. */
+    /** Describes the failure, or throws it if the JVM, the class path, the database or the schema service caused it. */
     static ReadResult.Unreadable unreadable(Throwable failure) {
         List<Throwable> causes = Causes.chain(failure);
         String summary = "Reading failed with " + failure.getClass().getSimpleName()
@@ -24,6 +24,8 @@ final class ReadFailures {
         for (Throwable cause : causes) {
             if (cause instanceof OutOfMemoryError || cause instanceof LinkageError) {
                 throw (Error) cause;
+            } else if (cause instanceof SchemaUnavailableException unavailable) {
+                throw unavailable;
             } else if (cause instanceof UnreadableException) {
                 summary = String.valueOf(cause.getMessage());
             }

@@ -60,8 +60,8 @@ final class AvroSchema extends TopicSchema {
     }
 
     @Override
-    public TopicSchema revision(String resource) {
-        return new AvroSchema(schema(load(resource)), writer);
+    TopicSchema revision(byte[] definition) {
+        return new AvroSchema(schema(definition), writer);
     }
 
     @Override

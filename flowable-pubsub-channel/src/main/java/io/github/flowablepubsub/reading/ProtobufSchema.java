@@ -80,8 +80,8 @@ final class ProtobufSchema extends TopicSchema {
     }
 
     @Override
-    public TopicSchema revision(String resource) {
-        return parse(load(resource), type.getFullName());
+    TopicSchema revision(byte[] definition) {
+        return parse(definition, type.getFullName());
     }
 
     @Override

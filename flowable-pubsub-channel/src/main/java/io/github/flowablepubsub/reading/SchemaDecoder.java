@@ -2,9 +2,11 @@ package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import io.github.flowablepubsub.Internal;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,14 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
         implements Decoder {
     private static final String ENCODING = "googclient_schemaencoding";
     private static final String REVISION = "googclient_schemarevisionid";
+    private static final String NAME = "googclient_schemaname";
+
+    /** Stands for all revisions that are not listed. */
+    public static final String ANY_REVISION = "*";
+
+    /** Excludes {@code _deleted-schema_} and {@code _deleted-schema-revision_}, which Pub/Sub sends after a deletion. */
+    private static final Pattern FETCHABLE =
+            Pattern.compile("projects/[\\w.:-]{1,100}/schemas/[\\w.~+%-]{1,255}@\\p{Alnum}{1,40}");
 
     @Override
     public Body open(byte[] body, Map<String, String> attributes, Limits limits) {
@@ -61,15 +71,49 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
         return schema.has(path) || revisions.values().stream().anyMatch(revision -> revision.has(path));
     }
 
+    /** Returns the full name of the message's revision if it is unknown and can be fetched, and null otherwise. */
+    public @Nullable String revisionToFetch(Map<String, String> attributes) {
+        String revision = attributes.get(REVISION);
+        if (revision == null || known(revision) != null || !(schema instanceof AvroSchema)) {
+            return null;
+        }
+        String name = attributes.get(NAME) + "@" + revision;
+        return FETCHABLE.matcher(name).matches() ? name : null;
+    }
+
+    /**
+     * Returns a decoder that reads every message with a fetched Avro revision, resolved to the main schema.
+     *
+     * @throws UnreadableException if the definition is not an Avro schema
+     */
+    public SchemaDecoder resolving(String revision, String definition) {
+        try {
+            TopicSchema writer = schema.revision(definition.getBytes(StandardCharsets.UTF_8));
+            return new SchemaDecoder(schema, Map.of(ANY_REVISION, writer), defaultEncoding);
+        } catch (RuntimeException | StackOverflowError e) {
+            throw new UnreadableException(
+                    "Schema revision " + revision + " is not a valid Avro schema; check deserializerType, or add"
+                            + " the revision to schema.revisions",
+                    e);
+        }
+    }
+
+    private @Nullable TopicSchema known(String revision) {
+        return revisions.getOrDefault(revision, revisions.get(ANY_REVISION));
+    }
+
     private TopicSchema writer(@Nullable String revision) {
         if (revision == null) {
             return schema;
         }
-        TopicSchema writer = revisions.getOrDefault(revision, revisions.get("*"));
+        TopicSchema writer = known(revision);
         if (writer == null) {
             String id = revision.matches("[\\w-]{1,40}") ? revision : "in attribute " + REVISION;
             throw new UnreadableException("The channel does not know schema revision " + id
-                    + "; set schema.revisionId or add it to schema.revisions");
+                    + "; add it to schema.revisions"
+                    + (schema instanceof AvroSchema
+                            ? ", because Pub/Sub names no revision that can be fetched"
+                            : ", or remove schema.revisionId to read any revision by field number"));
         }
         return writer;
     }

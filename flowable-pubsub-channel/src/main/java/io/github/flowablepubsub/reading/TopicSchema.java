@@ -38,7 +38,11 @@ public abstract class TopicSchema {
     }
 
     /** Loads another revision of this schema, for messages that were written with that revision. */
-    public abstract TopicSchema revision(String resource);
+    public final TopicSchema revision(String resource) {
+        return revision(load(resource));
+    }
+
+    abstract TopicSchema revision(byte[] definition);
 
     /** Returns whether a message can have a value at the path of member names and indexes; true if that is unknown. */
     abstract boolean has(List<String> path);

@@ -71,7 +71,7 @@ final class ChannelConsumer {
     /** The session that currently pulls messages; null while there is none. */
     private volatile @Nullable PullSession session;
 
-    /** Sessions that stopped pulling because of a pause, and still have outstanding messages. */
+    /** Sessions that stopped pulling for a pause or a schema outage, and still have outstanding messages. */
     private final List<PullSession> draining = new CopyOnWriteArrayList<>();
 
     private volatile Instant nextStart = Instant.MIN;
@@ -141,8 +141,15 @@ final class ChannelConsumer {
                 flow.reset();
             }
             String pause = context.pauses().reason(channel.id());
+            String schemaOutage = context.channels()
+                    .find(channel.id())
+                    .map(context.reader().revisions()::outage)
+                    .orElse(null);
             if (pause != null) {
                 pause(pause);
+            } else if (schemaOutage != null) {
+                stopPulling();
+                become(State.CONNECTING, Instant.now(), schemaOutage);
             } else if (current == null) {
                 if (Instant.now().isAfter(nextStart)) {
                     context.store().probe(); // outside the lock: it may block for the pool's timeout
@@ -238,18 +245,23 @@ final class ChannelConsumer {
     /** Stops pulling. Outstanding messages are still stored, or held until the resume with {@code afterCorrelation}. */
     private synchronized void pause(String why) {
         if (condition.state() != State.PAUSED && condition.state() != State.STOPPED) {
-            PullSession current = session;
-            if (current != null) {
-                current.drain();
-                draining.add(current);
-            }
-            session = null;
+            stopPulling();
             condition = new Condition(State.PAUSED, Instant.now(), null);
             log.warn(
                     "Channel {} pauses consuming {}: {}. Mind the subscription's retention",
                     channel.id(),
                     subscription,
                     why);
+        }
+    }
+
+    /** Ends the session's streams. Its outstanding messages keep their leases, and no further ones pile up. */
+    private synchronized void stopPulling() {
+        PullSession current = session;
+        if (current != null && condition.state() != State.STOPPED) {
+            current.drain();
+            draining.add(current);
+            session = null;
         }
     }
 

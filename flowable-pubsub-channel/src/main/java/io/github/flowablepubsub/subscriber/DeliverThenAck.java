@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import java.util.List;
 
 /**
@@ -40,15 +41,21 @@ final class DeliverThenAck extends MessageIntake {
     }
 
     /**
-     * Delivers a message. Holds it for as long as the channel is paused, and up to a timeout while the database is
-     * unavailable.
+     * Delivers a message. Holds it for as long as the channel is paused or its schema revision is unavailable, and up
+     * to a timeout while the database is unavailable.
      */
     private void deliverPatiently(Received received) {
         long end = System.nanoTime() + context.patience().toNanos();
         while (!isStopped(received)) {
             RegisteredChannel current = context.channels().find(channel).orElse(null);
-            DirectDelivery.Result result =
-                    current == null ? DirectDelivery.Result.REJECTED : deliver(current, received);
+            DirectDelivery.Result result;
+            try {
+                result = current == null ? DirectDelivery.Result.REJECTED : deliver(current, received);
+            } catch (SchemaUnavailableException e) {
+                Uninterruptibles.sleepUninterruptibly(PAUSE);
+                end = System.nanoTime() + context.patience().toNanos();
+                continue;
+            }
             if (result == DirectDelivery.Result.PAUSED) {
                 context.pauses().awaitResume(channel, () -> isStopped(received));
                 end = System.nanoTime() + context.patience().toNanos();

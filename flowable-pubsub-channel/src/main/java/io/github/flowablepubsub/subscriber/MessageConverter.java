@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.Causes;
@@ -57,11 +58,14 @@ final class MessageConverter {
      * Converts a message to a row.
      *
      * @throws RuntimeException if the database is unavailable, which says nothing about the message itself
+     * @throws SchemaUnavailableException if the message's keys can't be read until its schema revision is fetched
      */
     NewMessage convert(RegisteredChannel channel, Received received) {
         for (int tries = 1; ; tries++) {
             try {
                 return read(channel, received);
+            } catch (SchemaUnavailableException e) {
+                throw e;
             } catch (RuntimeException | Error e) {
                 if (tries < MAX_TRIES_OUT_OF_MEMORY && Causes.include(e, OutOfMemoryError.class)) {
                     Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(tries));

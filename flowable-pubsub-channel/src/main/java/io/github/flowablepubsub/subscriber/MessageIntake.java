@@ -5,6 +5,7 @@ import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.MessageStore;
 import java.time.Duration;
@@ -23,7 +24,7 @@ abstract class MessageIntake {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
 
-    /** The delay between two tries while the database is unavailable. */
+    /** The delay between two tries while the database or a schema revision is unavailable. */
     static final Duration PAUSE = Duration.ofMillis(500);
 
     /** A received message and the inbox row that it was converted to. */
@@ -64,6 +65,9 @@ abstract class MessageIntake {
     /**
      * Converts messages to rows with the currently deployed event definitions. Returns null if that fails, as when the
      * database is unavailable.
+     *
+     * @throws SchemaUnavailableException if a message's schema revision is not available yet. The caller holds the
+     *     messages without a timeout, because each nack would count towards dead-lettering
      */
     final @Nullable List<Item> read(RegisteredChannel current, List<Received> messages) {
         try {
@@ -71,6 +75,8 @@ abstract class MessageIntake {
             return messages.stream()
                     .map(received -> new Item(received, converter.convert(current, received)))
                     .toList();
+        } catch (SchemaUnavailableException e) {
+            throw e;
         } catch (RuntimeException | OutOfMemoryError e) {
             log.warn("Can't read keys for channel {}: {}", channel, DatabaseFailures.summary(e));
             return null;

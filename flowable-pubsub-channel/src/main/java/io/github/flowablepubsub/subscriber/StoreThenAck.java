@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.MessageStore;
@@ -215,7 +216,8 @@ final class StoreThenAck extends MessageIntake {
 
     /**
      * Stores a batch, and retries while the database is unavailable. After the timeout, or on a stop, it nacks all
-     * outstanding messages and restarts the subscriber.
+     * outstanding messages and restarts the subscriber. Waiting for a schema revision has no timeout. It also holds back
+     * later messages, which may have the same key.
      */
     private void storeWithPatience(List<Received> batch) {
         long deadline = System.nanoTime() + context.patience().toNanos();
@@ -223,8 +225,12 @@ final class StoreThenAck extends MessageIntake {
         refusedByHook.clear();
         while (!left.isEmpty()) {
             RegisteredChannel current = context.channels().find(channel).orElse(null);
-            if (current == null || storeWithinMemory(current, left)) {
-                return; // the batch is done or the channel is undeployed; the caller nacks what is left
+            try {
+                if (current == null || storeWithinMemory(current, left)) {
+                    return; // the batch is done or the channel is undeployed; the caller nacks what is left
+                }
+            } catch (SchemaUnavailableException e) {
+                deadline = System.nanoTime() + context.patience().toNanos();
             }
             left = batch.stream().filter(received -> !received.answered().get()).toList();
             if (stopping || System.nanoTime() > deadline) {

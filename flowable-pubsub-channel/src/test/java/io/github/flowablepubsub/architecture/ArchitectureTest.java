@@ -30,6 +30,7 @@ class ArchitectureTest {
             channel -> store
             channel -> support
             connection -> channel
+            connection -> reading
             connection -> support
             correlation -> channel
             correlation -> events

@@ -297,13 +297,7 @@ class MessageCasesTest {
                         .delivered("status", "new")),
                 row("topic with a schema", s -> recipe(s, "avro")
                         .waiting()
-                        .publish(
-                                "\6A-1\6",
-                                Map.of(
-                                        "googclient_schemaencoding",
-                                        "BINARY",
-                                        "googclient_schemarevisionid",
-                                        "0a1b2c3d"))
+                        .publish("\6A-1\6", s.committed("schemas/order-v1.avsc"))
                         .delivered("quantity", 3)),
                 row("sending CloudEvents", s -> {
                     s.deploy(event(s.key, ID), snippet("cloudevents.channel").replace("order-events", s.key))

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.pipeline.SchemaRevisions;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.ByteArrayOutputStream;
@@ -34,6 +35,12 @@ import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigura
 public final class ReaderLab implements AutoCloseable {
     final EventRegistryEngineConfiguration registry = new StandaloneEventRegistryEngineConfiguration();
     final Map<Object, Object> beans = new HashMap<>();
+
+    /** Stands in for Pub/Sub's schema service. */
+    public volatile SchemaRevisions.Service schemas = (channel, revision) -> {
+        throw new UnreadableException("No schema service");
+    };
+
     private final PubSubServer server = PubSubServer.start();
     private final ChannelRegistry channels = new ChannelRegistry(name -> name);
     private final Node node;
@@ -48,7 +55,10 @@ public final class ReaderLab implements AutoCloseable {
                     engine.setEventRegistryConfigurator(
                             new EventRegistryEngineConfigurator().setEventEngineConfiguration(registry));
                 });
-        reader = new MessageReader(new EventDefinitions(registry), new DelegateExpressions(registry));
+        reader = new MessageReader(
+                new EventDefinitions(registry),
+                new DelegateExpressions(registry),
+                (channel, revision) -> schemas.definition(channel, revision));
     }
 
     /** Single quotes stand for double ones. */

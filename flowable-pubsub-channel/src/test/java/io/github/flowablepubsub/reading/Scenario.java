@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.pubsub.v1.PubsubMessage;
+import com.google.pubsub.v1.Schema;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -118,6 +119,18 @@ final class Scenario {
         Lab.eventually("judged", () -> !lab.inbox.rows(judged).isEmpty());
         row = lab.inbox.rows(judged).get(0);
         return this;
+    }
+
+    /** Commits an Avro schema to Pub/Sub, and returns the attributes of a message that was written with it. */
+    Map<String, String> committed(String resource) {
+        String id = lab.server.commitSchema(key, Schema.Type.AVRO, new String(TopicSchema.load(resource), UTF_8));
+        return Map.of(
+                "googclient_schemaname",
+                "projects/sample/schemas/" + key,
+                "googclient_schemaencoding",
+                "BINARY",
+                "googclient_schemarevisionid",
+                id);
     }
 
     InboxTable.Row row() {

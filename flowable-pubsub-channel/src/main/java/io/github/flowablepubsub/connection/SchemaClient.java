@@ -1,0 +1,81 @@
+package io.github.flowablepubsub.connection;
+
+import com.google.api.gax.core.InstantiatingExecutorProvider;
+import com.google.api.gax.grpc.GrpcCallContext;
+import com.google.api.gax.rpc.ApiException;
+import com.google.api.gax.rpc.StatusCode;
+import com.google.cloud.pubsub.v1.stub.GrpcSchemaServiceStub;
+import com.google.cloud.pubsub.v1.stub.SchemaServiceStub;
+import com.google.pubsub.v1.GetSchemaRequest;
+import com.google.pubsub.v1.SchemaView;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.reading.UnreadableException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches revisions from Pub/Sub's schema service, with the endpoint and credentials of a channel. Thread safe. */
+@Internal
+public final class SchemaClient {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Connections connections;
+
+    public SchemaClient(Connections connections) {
+        this.connections = connections;
+    }
+
+    /**
+     * Returns the definition of a revision, in one attempt. Revisions are rare, so each call has its own connection.
+     *
+     * @param revision {@code projects/PROJECT/schemas/SCHEMA@ID}
+     * @throws UnreadableException if Pub/Sub refuses, and would refuse a retry too
+     * @throws IOException if the failure may pass; its text names the cause and what to check
+     */
+    public String definition(RegisteredChannel channel, String revision) throws IOException {
+        PubSubConnection connection =
+                connections.inbound(channel.id().key(), channel.config().connection());
+        var executor = InstantiatingExecutorProvider.newBuilder()
+                .setExecutorThreadCount(1)
+                .build();
+        GetSchemaRequest request = GetSchemaRequest.newBuilder()
+                .setName(revision)
+                .setView(SchemaView.FULL)
+                .build();
+        GrpcCallContext oneAttempt =
+                GrpcCallContext.createDefault().withTimeoutDuration(TIMEOUT).withRetryableCodes(Set.of());
+        try (SchemaServiceStub service = GrpcSchemaServiceStub.create(connection.connect(executor))) {
+            return service.getSchemaCallable().call(request, oneAttempt).getDefinition();
+        } catch (ApiException e) {
+            StatusCode.Code code = e.getStatusCode().getCode();
+            String fix = fixOfRefusal(code);
+            if (fix != null) {
+                throw new UnreadableException(
+                        "Fetching schema revision " + revision + " failed with " + code + "; " + fix, e);
+            }
+            throw new IOException(code + "; " + adviceOnOutage(code), e);
+        }
+    }
+
+    /** Returns null if the failure may pass by itself. */
+    private static @Nullable String fixOfRefusal(StatusCode.Code code) {
+        return switch (code) {
+            case PERMISSION_DENIED ->
+                "give this app the role roles/pubsub.viewer on the schema, or add the revision to schema.revisions";
+            case NOT_FOUND, INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED ->
+                "add the revision to schema.revisions";
+            default -> null;
+        };
+    }
+
+    private static String adviceOnOutage(StatusCode.Code code) {
+        return switch (code) {
+            case UNAUTHENTICATED -> Advice.CREDENTIALS;
+            case RESOURCE_EXHAUSTED -> "check the project's quota of Pub/Sub administrator operations";
+            default -> Advice.NETWORK;
+        };
+    }
+}
