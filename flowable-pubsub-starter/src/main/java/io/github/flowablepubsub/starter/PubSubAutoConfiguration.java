@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.flowable.app.spring.SpringAppEngineConfiguration;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
 import org.flowable.spring.boot.condition.ConditionalOnEventRegistry;
@@ -130,6 +131,13 @@ public class PubSubAutoConfiguration {
     @Bean
     PubSubLifecycle pubSubLifecycle(PubSubEngineConfigurator configurator, ProcessEngine engine) {
         return new PubSubLifecycle(configurator, engine);
+    }
+
+    /** Keeps an application that only works on messages from exiting. */
+    @Bean
+    KeepAlive pubSubKeepAlive(PubSubProperties properties, ObjectProvider<EventRepositoryService> repository) {
+        return new KeepAlive(
+                properties.subscriber().enabled() || properties.relay().enabled(), repository::getObject);
     }
 
     /** Combines classifiers into one that returns the first non-null result. */

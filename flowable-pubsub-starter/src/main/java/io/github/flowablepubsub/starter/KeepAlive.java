@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Keeps the JVM of a worker running until its application context stops. The plugin's own threads are daemons, so an
+ * application without a web server and an async executor would otherwise exit when {@code main} returns.
+ *
+ * <p>An application that has no inbound channel by then, such as a batch job that only sends, still exits.
+ */
+final class KeepAlive implements SmartLifecycle {
+
+    private static final Logger log = LoggerFactory.getLogger(KeepAlive.class);
+    private static final long POLL_MILLIS = 200;
+
+    private final boolean worker;
+    private final Supplier<EventRepositoryService> repository;
+
+    /** Null while this is stopped. */
+    private volatile @Nullable CountDownLatch stopped;
+
+    /**
+     * Creates the lifecycle bean.
+     *
+     * @param worker whether this node consumes or delivers messages
+     */
+    KeepAlive(boolean worker, Supplier<EventRepositoryService> repository) {
+        this.worker = worker;
+        this.repository = repository;
+    }
+
+    @Override
+    public void start() {
+        CountDownLatch latch = new CountDownLatch(1);
+        stopped = latch;
+        if (worker) {
+            Thread main = Thread.currentThread();
+            Thread thread = new Thread(() -> hold(main, latch), "pubsub-keep-alive");
+            thread.setDaemon(false);
+            thread.start();
+        }
+    }
+
+    private void hold(Thread main, CountDownLatch latch) {
+        try {
+            // Until main returns, the application's runners may still deploy a channel.
+            while (main.isAlive() && !main.isDaemon()) {
+                if (latch.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+            if (hasInboundChannel()) {
+                latch.await();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Asks the database, because the plugin reads a new deployment only a moment later. */
+    private boolean hasInboundChannel() {
+        try {
+            return repository
+                            .get()
+                            .createChannelDefinitionQuery()
+                            .latestVersion()
+                            .onlyInbound()
+                            .implementation(PubSubInboundChannelModel.TYPE)
+                            .count()
+                    > 0;
+        } catch (RuntimeException e) {
+            log.debug("Can't read the deployed channels, so the application keeps running", e);
+            return true;
+        }
+    }
+
+    @Override
+    public void stop() {
+        CountDownLatch latch = stopped;
+        stopped = null;
+        if (latch != null) {
+            latch.countDown();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return stopped != null;
+    }
+
+    /** Returns a phase below that of {@link PubSubLifecycle}, so that the JVM outlasts the plugin's stop. */
+    @Override
+    public int getPhase() {
+        return Integer.MAX_VALUE - 1;
+    }
+}

@@ -1,0 +1,72 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** An app without a web server and an async executor. Its JVM runs for as long as it has a non-daemon thread. */
+@Tag("once")
+class KeepAliveTest {
+
+    private final TestApp testApp = new TestApp();
+    private final ThreadGroup threads = new ThreadGroup("worker");
+
+    @AfterEach
+    void stop() {
+        testApp.close();
+    }
+
+    @Test
+    void aWorkerRunsUntilItsContextCloses() throws Exception {
+        try (var app = runMain()) {
+            await().during(Duration.ofSeconds(1))
+                    .until(() -> !nonDaemonThreads().isEmpty());
+            assertThat(app.isRunning()).isTrue();
+        }
+        await().untilAsserted(() -> assertThat(nonDaemonThreads()).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--flowable.eventregistry.deploy-resources=false",
+                "--flowable.pubsub.subscriber.enabled=false --flowable.pubsub.relay.enabled=false"
+            })
+    void aBatchJobThatConsumesNothingExits(String arguments) throws Exception {
+        try (var app = runMain(arguments.split(" "))) {
+            await().untilAsserted(() -> assertThat(nonDaemonThreads()).isEmpty());
+            assertThat(app.isRunning()).isTrue();
+        }
+    }
+
+    private ConfigurableApplicationContext runMain(String... arguments) throws Exception {
+        String[] all = Stream.concat(
+                        Stream.of(
+                                "--flowable.async-executor-activate=false",
+                                "--flowable.async-history-executor-activate=false"),
+                        Stream.of(arguments))
+                .toArray(String[]::new);
+        FutureTask<ConfigurableApplicationContext> main = new FutureTask<>(() -> testApp.run(all));
+        Thread thread = new Thread(threads, main, "main");
+        thread.setDaemon(false);
+        thread.start();
+        thread.join();
+        return main.get();
+    }
+
+    private List<Thread> nonDaemonThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !thread.isDaemon() && threads.parentOf(thread.getThreadGroup()))
+                .toList();
+    }
+}
