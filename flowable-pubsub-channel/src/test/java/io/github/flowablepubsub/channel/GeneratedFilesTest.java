@@ -109,6 +109,12 @@ class GeneratedFilesTest {
                 }
             }
         });
+        metadata.withArray("properties")
+                .addObject()
+                .put("name", "management.health.flowablepubsub.enabled")
+                .put("type", Boolean.class.getName())
+                .put("description", "Whether the health contributor flowablePubSub exists.")
+                .put("defaultValue", true);
         isUpToDate(
                 Path.of(
                         "..",

@@ -1,17 +1,35 @@
 package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** Auto-configures the health contributor {@code flowablePubSub}, for the health API of Spring Boot 3 or 4. */
+/**
+ * Auto-configures the health contributor {@code flowablePubSub}, for the health API of Spring Boot 3 or 4. It reports
+ * {@code UP} while the plugin is switched off, because Spring Boot refuses to start if a health group names a missing
+ * contributor. {@code management.health.flowablepubsub.enabled=false} removes it.
+ */
 @AutoConfiguration(after = PubSubAutoConfiguration.class)
-@ConditionalOnBean({PubSubEngineConfigurator.class, PubSubProperties.class})
+@Conditional(HealthEnabledCondition.class)
 public class PubSubHealthAutoConfiguration {
+
+    private static PubSubHealth.Report report(
+            ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
+        PubSubProperties settings = properties.getIfAvailable();
+        PubSubEngineConfigurator plugin = settings == null ? null : configurator.getIfAvailable();
+        if (settings == null || plugin == null) {
+            return new PubSubHealth.Report("UP", Map.of("enabled", false));
+        }
+        return new PubSubHealth(
+                        plugin.runtime(), settings.health(), settings.admin().consoleUrl())
+                .report();
+    }
 
     /** Registers the health indicator with the API of Spring Boot 4. */
     @Configuration(proxyBeanMethods = false)
@@ -21,13 +39,9 @@ public class PubSubHealthAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "flowablePubSubHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator flowablePubSubHealthIndicator(
-                PubSubEngineConfigurator configurator, PubSubProperties properties) {
+                ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
             return () -> {
-                PubSubHealth.Report report = new PubSubHealth(
-                                configurator.runtime(),
-                                properties.health(),
-                                properties.admin().consoleUrl())
-                        .report();
+                PubSubHealth.Report report = report(configurator, properties);
                 return org.springframework.boot.health.contributor.Health.status(report.status())
                         .withDetails(report.details())
                         .build();
@@ -43,13 +57,9 @@ public class PubSubHealthAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "flowablePubSubHealthIndicator")
         org.springframework.boot.actuate.health.HealthIndicator flowablePubSubHealthIndicator(
-                PubSubEngineConfigurator configurator, PubSubProperties properties) {
+                ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
             return () -> {
-                PubSubHealth.Report report = new PubSubHealth(
-                                configurator.runtime(),
-                                properties.health(),
-                                properties.admin().consoleUrl())
-                        .report();
+                PubSubHealth.Report report = report(configurator, properties);
                 return org.springframework.boot.actuate.health.Health.status(report.status())
                         .withDetails(report.details())
                         .build();
