@@ -8,6 +8,7 @@ import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
+import io.github.flowablepubsub.events.EngineListeners;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.publisher.PublishingAdapter;
 import io.github.flowablepubsub.publisher.SendEventJobHandler;
@@ -138,6 +139,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
         if (enabled) {
             MinimumFlowable.check();
+            if (engine instanceof ProcessEngineConfigurationImpl) {
+                EngineListeners.install(engine);
+            }
         }
         EventRegistryEngineConfigurator configurator = first(engine, EventRegistryEngineConfigurator.class);
         if (configurator != null) {

@@ -32,6 +32,7 @@ public final class EventPublisher {
     private final List<InboxListener> listeners;
     private final Measures measures;
     private final ThreadPoolExecutor thread;
+    private final ListenerCalls calls = new ListenerCalls();
     private final AtomicLong lost = new AtomicLong();
     private final LogLimit<Measures> failingMeasures = LogLimit.once();
 
@@ -51,7 +52,8 @@ public final class EventPublisher {
         }
         if (!listeners.isEmpty()) {
             try {
-                thread.execute(() -> listeners.forEach(listener -> tell(listener, event)));
+                thread.execute(
+                        () -> listeners.forEach(listener -> calls.call(listener, event, () -> listener.on(event))));
             } catch (RejectedExecutionException e) {
                 long count = lost.incrementAndGet();
                 if (Long.bitCount(count) == 1) { // log at powers of two: events are lost by the thousand
@@ -63,18 +65,6 @@ public final class EventPublisher {
                             Texts.printable(event.toString()));
                 }
             }
-        }
-    }
-
-    private static void tell(InboxListener listener, InboxEvent event) {
-        try {
-            listener.on(event);
-        } catch (RuntimeException | Error e) {
-            log.warn(
-                    "The listener {} failed on {}; everything else goes on",
-                    listener.getClass().getName(),
-                    Texts.printable(event.toString()),
-                    e);
         }
     }
 
