@@ -54,6 +54,9 @@ public final class ChannelRegistry {
     private volatile Map<ChannelId, RegisteredChannel> channels = Map.of();
     private volatile Map<ChannelId, String> unusable = Map.of();
 
+    /** The channels in the schemas of other tenants; see {@link OtherSchemas}. */
+    private volatile Map<ChannelId, String> inOtherSchemas = Map.of();
+
     /** The subscriptions that the deployed files name, also those of channels that can't be used. */
     private volatile Map<ChannelId, Set<String>> named = Map.of();
 
@@ -113,7 +116,22 @@ public final class ChannelRegistry {
 
     /** Returns the deployed channels that this node can't use, each with the reason. */
     public Map<ChannelId, String> unusable() {
-        return unusable;
+        Map<ChannelId, String> all = new HashMap<>(inOtherSchemas);
+        all.putAll(unusable);
+        return Map.copyOf(all);
+    }
+
+    /** Reports channels as unusable that {@link #reconcile} cannot see, in place of those reported before. */
+    public synchronized void reportInOtherSchemas(Map<ChannelId, String> found) {
+        if (!found.equals(inOtherSchemas)) {
+            found.forEach((id, reason) -> {
+                if (!inOtherSchemas.containsKey(id)) {
+                    log.error("Channel {} is deployed, but can't be used: {}", id, reason);
+                }
+            });
+            inOtherSchemas = Map.copyOf(found);
+            listeners.forEach(Listener::channelsReconciled);
+        }
     }
 
     /** Returns whether the channel is deployed, even if it is unusable. */
@@ -232,7 +250,7 @@ public final class ChannelRegistry {
     }
 
     /** Returns the latest inbound definitions of type {@code pubsub}, in the order of their deployment. */
-    private static List<ChannelDefinition> deployed(EventRepositoryService repository) {
+    static List<ChannelDefinition> deployed(EventRepositoryService repository) {
         return repository
                 .createChannelDefinitionQuery()
                 .latestVersion()

@@ -71,6 +71,7 @@ final class BackgroundTasks {
                 "check for overdue instances and unsent events",
                 node.monitor::check);
         every(wholePass, "read the deployed channels", channels::refresh);
+        every(wholePass, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(wholePass, "summarize the log", node.delivery.reporter()::summarize);
 
         if (settings.retentionEnabled) {

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.channel.OtherSchemas;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +41,18 @@ final class ChannelRefresh {
 
     /** Refreshes on another thread. */
     void refreshSoon() {
-        schedule(Duration.ZERO);
+        schedule(this::refresh, Duration.ZERO);
+        schedule(Threads.surviving(this::reportOtherSchemas), Duration.ZERO);
+    }
+
+    /** Reports the channels in other tenants' schemas as unusable. Runs on the plugin's threads, apart from a refresh. */
+    void reportOtherSchemas() {
+        OtherSchemas others = node.otherSchemas;
+        if (others != null && running.getAsBoolean()) {
+            synchronized (others) { // so that an older result never replaces a newer one
+                node.channels.reportInOtherSchemas(others.channels(registry.getEventRepositoryService()));
+            }
+        }
     }
 
     /** Refreshes on this thread. If the database fails, another thread tries again. */
@@ -57,13 +70,13 @@ final class ChannelRefresh {
             }
         } catch (RuntimeException e) {
             log.warn("Can't read the deployed channels; trying again in {}: {}", RETRY, DatabaseFailures.summary(e));
-            schedule(RETRY);
+            schedule(this::refresh, RETRY);
         }
     }
 
-    private void schedule(Duration delay) {
+    private void schedule(Runnable task, Duration delay) {
         try {
-            var unused = node.scheduler.schedule(this::refresh, delay.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = node.scheduler.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             log.debug("The engine is closed", e);
         }

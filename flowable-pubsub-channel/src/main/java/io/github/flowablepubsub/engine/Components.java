@@ -3,6 +3,7 @@ package io.github.flowablepubsub.engine;
 import io.github.flowablepubsub.capacity.Concurrency;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.OtherSchemas;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.SchemaClient;
 import io.github.flowablepubsub.connection.SubscriberFactory;
@@ -44,7 +45,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import javax.sql.DataSource;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.cfg.multitenant.MultiSchemaMultiTenantProcessEngineConfiguration;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the parts of one node, each after those that it needs. It starts nothing. */
 final class Components {
@@ -54,6 +57,10 @@ final class Components {
 
     final PubSubSettings settings;
     final ChannelRegistry channels;
+
+    /** Null unless the engine has a schema for each tenant. */
+    final @Nullable OtherSchemas otherSchemas;
+
     final ScheduledExecutorService scheduler;
     final EventPublisher events;
 
@@ -86,6 +93,9 @@ final class Components {
             Connections connections) {
         this.settings = settings;
         this.channels = channels;
+        otherSchemas = engine instanceof MultiSchemaMultiTenantProcessEngineConfiguration multiSchema
+                ? new OtherSchemas(multiSchema.getTenantInfoHolder())
+                : null;
         scheduler = Executors.newScheduledThreadPool(SCHEDULER_THREADS, Threads.named("pubsub-scheduler"));
         events = new EventPublisher(listeners(settings, engine), settings.measures);
 

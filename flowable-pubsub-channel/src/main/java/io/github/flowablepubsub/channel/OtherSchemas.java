@@ -1,0 +1,71 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.flowable.common.engine.impl.cfg.multitenant.TenantInfoHolder;
+import org.flowable.eventregistry.api.ChannelDefinition;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the inbound channels that a multi-schema multi-tenant engine does not consume. The plugin's threads set no
+ * tenant, so they reach only the schema of the tenant that the application's {@link TenantInfoHolder} defaults to.
+ */
+@Internal
+public final class OtherSchemas {
+
+    private static final Logger log = LoggerFactory.getLogger(OtherSchemas.class);
+
+    private final TenantInfoHolder tenants;
+
+    /** The channel keys by tenant, as last read. */
+    private Map<String, List<String>> keys = Map.of();
+
+    public OtherSchemas(TenantInfoHolder tenants) {
+        this.tenants = tenants;
+    }
+
+    /** Returns the channels outside the current tenant's schema, each with the reason. Call it on a thread of the plugin. */
+    public synchronized Map<ChannelId, String> channels(EventRepositoryService repository) {
+        String own = tenants.getCurrentTenantId();
+        Map<String, List<String>> found = new HashMap<>();
+        try {
+            for (String tenant : List.copyOf(tenants.getAllTenants())) {
+                if (!tenant.equals(own)) {
+                    found.put(tenant, read(tenant, repository));
+                }
+            }
+        } finally {
+            if (own == null) {
+                tenants.clearCurrentTenantId();
+            } else {
+                tenants.setCurrentTenantId(own);
+            }
+        }
+        keys = found;
+        Map<ChannelId, String> channels = new HashMap<>();
+        found.forEach((tenant, deployed) -> deployed.forEach(key -> channels.put(
+                new ChannelId(key, tenant),
+                "it is in the schema of tenant " + tenant + ", and a multi-schema engine consumes only the channels of"
+                        + " the TenantInfoHolder's default tenant (" + (own == null ? "none" : own)
+                        + "). Consume it with an engine of its own")));
+        return channels;
+    }
+
+    private List<String> read(String tenant, EventRepositoryService repository) {
+        tenants.setCurrentTenantId(tenant);
+        try {
+            return ChannelRegistry.deployed(repository).stream()
+                    .map(ChannelDefinition::getKey)
+                    .toList();
+        } catch (RuntimeException e) {
+            log.debug("Can't read the channels of tenant {}: {}", tenant, DatabaseFailures.summary(e));
+            return keys.getOrDefault(tenant, List.of());
+        }
+    }
+}
