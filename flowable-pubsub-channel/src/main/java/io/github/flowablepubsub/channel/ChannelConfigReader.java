@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads {@code .channel} files of type {@code pubsub}, and refuses an invalid one with a list of all its problems.
- * Values take precedence in this order: {@code policy.events.KEY}, the file, the application's
+ * Values take precedence in this order: {@code policy.events.KEY} of the file and then of the application, the file, the application's
  * {@code flowable.pubsub.policy.*} and {@code consumer.*}, then {@code channel-defaults.json}.
  *
  * <p>Every value may be a <code>${property}</code> placeholder, except Flowable's delegate expressions, and
@@ -67,7 +67,20 @@ public final class ChannelConfigReader {
 
     /** Returns the policy of a channel whose file sets no policy options. */
     public ChannelPolicy defaultPolicy() {
-        return MAPPER.convertValue(defaults.get("policy"), ChannelPolicy.class);
+        ObjectNode all = defaults.deepCopy();
+        completeEventPolicies(all);
+        return MAPPER.convertValue(all.get("policy"), ChannelPolicy.class);
+    }
+
+    /** Gives each entry of {@code policy.events} the channel's values for the options that it leaves out. */
+    private static void completeEventPolicies(ObjectNode all) {
+        if (all.at("/policy/events") instanceof ObjectNode events) {
+            ObjectNode channel = ((ObjectNode) all.get("policy")).deepCopy();
+            channel.remove("events");
+            // Not inherited, because an event's own expectWithin also covers its optional waits.
+            channel.remove("expectWithin");
+            events.properties().forEach(event -> event.setValue(merge(channel, event.getValue())));
+        }
     }
 
     /** Loads the built-in defaults from {@code channel-defaults.json}. */
@@ -91,14 +104,7 @@ public final class ChannelConfigReader {
         PropertyCheck check = new PropertyCheck(placeholders, path -> path);
         ObjectNode file = check.file(model.file(), ChannelConfig.class);
         ObjectNode all = merge(defaults, file);
-        if (all.at("/policy/events") instanceof ObjectNode events) {
-            ObjectNode channel = ((ObjectNode) all.get("policy")).deepCopy();
-            channel.remove("events");
-            channel.remove(
-                    "expectWithin"); // not inherited, because an event's own expectWithin also covers its optional
-            // waits
-            events.properties().forEach(event -> event.setValue(merge(channel, event.getValue())));
-        }
+        completeEventPolicies(all);
         ChannelConfig config = MAPPER.convertValue(all, ChannelConfig.class);
         checkTogether(check, config, file);
         Decoder schemaDecoder = new FormatCheck(check, config).run();

@@ -49,6 +49,7 @@ final class PropertyCheck {
     /** All properties that hold a value, by path. */
     static final Map<String, RecordComponent> PROPERTIES = properties("", ChannelConfig.class);
 
+    private static final String EVENTS = "policy.events.";
     private static final int MAX_TOLD = 30;
     private static final int MAX_LENGTH = 80;
 
@@ -86,7 +87,10 @@ final class PropertyCheck {
 
     /** Returns the name of the application property that sets the default for a path in the channel file. */
     static String applicationProperty(String path) {
-        return "flowable.pubsub." + path.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+        // Only the last name has several words. An event key before it keeps its spelling.
+        int last = path.lastIndexOf('.') + 1;
+        return "flowable.pubsub." + path.substring(0, last)
+                + path.substring(last).replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether an application property may set the default for a path in the channel file. */
@@ -101,21 +105,52 @@ final class PropertyCheck {
     ObjectNode application(Map<String, ?> defaults) {
         ObjectNode json = MAPPER.createObjectNode();
         defaults.forEach((name, value) -> {
-            JsonPointer place = PROPERTIES.keySet().stream()
-                    .filter(path -> isOfApplication(path) && letters(path).equals(letters(name)))
-                    .findFirst()
-                    .map(path -> JsonPointer.compile("/" + path.replace('.', '/')))
-                    .orElse(JsonPointer.empty().appendProperty(name));
-            RecordComponent property =
-                    PROPERTIES.get(place.toString().substring(1).replace('/', '.'));
+            Place place = place(name);
+            RecordComponent property = place.property();
             // As in Spring, a duration without a unit is in milliseconds.
             boolean millis = property != null
                     && property.getType() == Duration.class
                     && String.valueOf(value).matches("[0-9]+");
-            json.withObject(place.head())
-                    .set(place.last().getMatchingProperty(), MAPPER.valueToTree(millis ? value + "ms" : value));
+            json.withObject(place.pointer().head())
+                    .set(
+                            place.pointer().last().getMatchingProperty(),
+                            MAPPER.valueToTree(millis ? value + "ms" : value));
         });
         return section("", json, ChannelConfig.class, OF_APPLICATION);
+    }
+
+    /**
+     * Where an application default belongs in a channel file.
+     *
+     * @param property null if the name is unknown
+     */
+    private record Place(JsonPointer pointer, @Nullable RecordComponent property) {}
+
+    private static Place place(String name) {
+        if (!name.startsWith(EVENTS)) {
+            return pathOf(name)
+                    .map(path -> new Place(pointer(path), PROPERTIES.get(path)))
+                    .orElseGet(() -> new Place(JsonPointer.empty().appendProperty(name), null));
+        }
+        // An event key may contain dots, so it ends where the name of a policy option begins.
+        for (int dot = name.indexOf('.', EVENTS.length()); dot > 0; dot = name.indexOf('.', dot + 1)) {
+            String path = pathOf("policy" + name.substring(dot)).orElse(null);
+            if (path != null && OF_AN_EVENT.contains(path.split("\\.", 3)[1])) {
+                JsonPointer event = pointer("policy.events").appendProperty(name.substring(EVENTS.length(), dot));
+                return new Place(event.append(pointer(path).tail()), PROPERTIES.get(path));
+            }
+        }
+        return new Place(JsonPointer.empty().appendProperty(name), null);
+    }
+
+    private static Optional<String> pathOf(String name) {
+        return PROPERTIES.keySet().stream()
+                .filter(path -> isOfApplication(path) && letters(path).equals(letters(name)))
+                .findFirst();
+    }
+
+    private static JsonPointer pointer(String path) {
+        return JsonPointer.compile("/" + path.replace('.', '/'));
     }
 
     /** Validates a channel file, and returns its valid properties. */

@@ -49,6 +49,32 @@ class ApplicationDefaultsTest {
                 .isEqualTo(new ConsumerSettings(5, 1000, new ByteSize(1024 * 1024), Duration.ofHours(1)));
     }
 
+    @Test
+    void theApplicationsValueForAnEventComesAfterTheFilesValueForThatEvent() {
+        ChannelConfigReader reader = new ChannelConfigReader(
+                text -> text,
+                Map.of(
+                        "policy.events.orderPaid.buffer.time-to-live", "1h",
+                        "policy.events.orderPaid.cardinality", "all",
+                        "policy.events.com.shop.retry.v1.expect.within", "2000"));
+        ChannelConfig channel = new ChannelFiles(reader)
+                .parse(
+                        file(
+                                """
+                        'key': 'orders', 'subscription': 's', 'eventKeyAttribute': 'type',
+                        'policy': {'buffer': {'timeToLive': 'PT3H', 'alarmAfter': 'PT2M'},
+                                   'events': {'orderPaid': {'cardinality': 'one'}}}
+                        """));
+
+        assertThat(channel.policy("orderPaid").cardinality()).isEqualTo(Cardinality.ONE);
+        assertThat(channel.policy("orderPaid").buffer().timeToLive()).isEqualTo(Duration.ofHours(1));
+        assertThat(channel.policy("orderPaid").buffer().alarmAfter()).isEqualTo(Duration.ofMinutes(2));
+        assertThat(channel.policy("other").buffer().timeToLive()).isEqualTo(Duration.ofHours(3));
+        assertThat(channel.policy("com.shop.retry.v1").expectWithin()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(reader.defaultPolicy().events().get("orderPaid").retry())
+                .isEqualTo(reader.defaultPolicy().retry());
+    }
+
     /** As they come from properties files, and from environment variables in either way. */
     @ParameterizedTest
     @ValueSource(
@@ -79,6 +105,8 @@ class ApplicationDefaultsTest {
                 "polcy.order              | none  | polcy.order = \"none\": unknown property, did you mean"
                         + " flowable.pubsub.policy.order?",
                 "policy.events.a.order    | none  | policy.events.a.order = \"none\": unknown property",
+                "policy.events.aB.retry.maxDelay | soon | policy.events.aB.retry.max-delay = \"soon\": must be a duration",
+                "policy.events.a.parking.later-messages | wait | policy.events.a.parking.later-messages",
                 "subscription             | s     | subscription = \"s\": unknown property"
             })
     void refusesWhatNoFileMayHave(String path, String value, String message) {

@@ -205,7 +205,7 @@ class StarterTest {
     void channelDefaultsComeFromApplicationProperties() {
         try (ConfigurableApplicationContext app = testApp.run(
                 "--flowable.pubsub.policy.buffer.time-to-live=0s",
-                "--flowable.pubsub.policy.parking.on-no-match=discard",
+                "--flowable.pubsub.policy.events.auftragAbgeschlossen.parking.on-no-match=discard",
                 "--flowable.pubsub.consumer.max-outstanding-bytes=1MB")) {
             JdbcTemplate rows = app.getBean(JdbcTemplate.class);
             server.publish("rueckmeldungen", "{\"auftragId\": \"niemand\"}", Map.of());
