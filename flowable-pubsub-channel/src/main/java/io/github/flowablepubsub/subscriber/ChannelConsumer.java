@@ -228,14 +228,14 @@ final class ChannelConsumer {
         int size = message.getSerializedSize();
         Received received = new Received(
                 message,
-                reply,
+                stalls.watch(message, reply),
                 () -> answered(from, size),
                 new AtomicBoolean(),
                 new KeyReader(context.reader(), null),
                 from,
                 nackedKeys);
         if (!from.isAbandoned()) {
-            stalls.received(message.getPublishTime());
+            stalls.received(message);
             intake.add(received);
         } else {
             received.nack();

@@ -1,9 +1,15 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.cloud.pubsub.v1.AckReplyConsumer;
+import com.google.cloud.pubsub.v1.Subscriber;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.Timestamp;
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.inbox.ChannelId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Distinguishes a stalled stream from an idle one: a silent stream had stalled if its replacement receives a message
- * that was published before the renewal. Thread safe.
+ * that was published before the renewal. A redelivery proves nothing, because the subscription's retry policy may have
+ * held it back. Thread safe.
  */
 final class StallDetector {
 
@@ -20,10 +27,18 @@ final class StallDetector {
     /** How soon after a stream's renewal a message must arrive to count as evidence that the old stream had stalled. */
     private static final Duration PROMPT = Duration.ofMinutes(1);
 
+    private static final int MAX_NACKED = 10_000;
+
     private final ChannelId channel;
     private final Duration maxSilence;
     private final AtomicReference<@Nullable Instant> renewal = new AtomicReference<>();
     private volatile @Nullable Instant lastStall;
+
+    /** The ids of the messages that this consumer nacked last. */
+    private final Set<String> nacked = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .maximumSize(MAX_NACKED)
+            .<String, Boolean>build()
+            .asMap());
 
     StallDetector(ChannelId channel, Duration maxSilence) {
         this.channel = channel;
@@ -34,11 +49,29 @@ final class StallDetector {
         renewal.set(Instant.now());
     }
 
-    void received(Timestamp publishTime) {
+    /** Returns a reply that also records a nack of the message. */
+    AckReplyConsumer watch(PubsubMessage message, AckReplyConsumer reply) {
+        String id = message.getMessageId();
+        return new AckReplyConsumer() {
+            @Override
+            public void ack() {
+                reply.ack();
+            }
+
+            @Override
+            public void nack() {
+                nacked.add(id);
+                reply.nack();
+            }
+        };
+    }
+
+    void received(PubsubMessage message) {
         Instant renewed = renewal.getAndSet(null);
-        if (renewed == null || renewed.plus(PROMPT).isBefore(Instant.now())) {
+        if (renewed == null || renewed.plus(PROMPT).isBefore(Instant.now()) || isRedelivery(message)) {
             return;
         }
+        Timestamp publishTime = message.getPublishTime();
         Instant published = Instant.ofEpochSecond(publishTime.getSeconds(), publishTime.getNanos());
         Duration clockSkew = maxSilence.dividedBy(10);
         if (published.plus(clockSkew).isBefore(renewed)) {
@@ -50,6 +83,12 @@ final class StallDetector {
                     maxSilence,
                     published);
         }
+    }
+
+    /** Pub/Sub counts attempts only with a dead-letter policy. Without one, another node's nack goes unnoticed. */
+    private boolean isRedelivery(PubsubMessage message) {
+        Integer attempt = Subscriber.getDeliveryAttempt(message);
+        return (attempt != null && attempt > 1) || nacked.contains(message.getMessageId());
     }
 
     @Nullable

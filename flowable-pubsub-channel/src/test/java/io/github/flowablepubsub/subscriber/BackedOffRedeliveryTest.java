@@ -1,0 +1,68 @@
+package io.github.flowablepubsub.subscriber;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.cloud.pubsub.v1.SubscriptionAdminClient;
+import com.google.pubsub.v1.ReceivedMessage;
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A message that Pub/Sub's retry policy holds back across the renewal of a silent stream is no sign of a stall. */
+@Tag("once")
+@Tag("extended")
+class BackedOffRedeliveryTest {
+
+    private static final SubscriptionOptions BACKOFF =
+            SubscriptionOptions.DEFAULT.withRetryPolicy(Duration.ofSeconds(4));
+
+    private final BillingLab lab = new BillingLab(settings -> settings.setMaxSilence(Duration.ofSeconds(1)));
+
+    @AfterEach
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void afterANackOfThisNode() {
+        lab.channel("orders", BillingLab.DIRECT, "{}", BACKOFF);
+        lab.server.publish("orders", BillingLab.body("paid", "A-1", "early"));
+
+        soon().until(() -> lab.stats("orders").nacks() == 2);
+
+        assertRenewedWithoutStall();
+    }
+
+    @Test
+    void afterANackOfAnotherNode() throws IOException {
+        lab.server.createTopic("dead");
+        lab.channel("orders", BillingLab.DIRECT, "{}", BACKOFF.withDeadLetterTopic("dead", 5));
+        String subscription = lab.node.pubsub.consumers().get(0).subscription();
+        lab.node.pubsub.stop();
+        soon().until(() -> lab.stats("orders").openStreams() == 0);
+        lab.server.publish("orders", BillingLab.body("paid", "A-1", "early"));
+        try (SubscriptionAdminClient other = PubSubConnection.toEmulator(PubSubServer.PROJECT, lab.server.endpoint())
+                .subscriptions()) {
+            ReceivedMessage first = other.pull(subscription, 1).getReceivedMessages(0);
+            other.modifyAckDeadline(subscription, List.of(first.getAckId()), 0);
+        }
+        lab.node.pubsub.start();
+
+        soon().until(() -> lab.stats("orders").nacks() == 2);
+
+        assertRenewedWithoutStall();
+    }
+
+    private void assertRenewedWithoutStall() {
+        assertThat(lab.stats("orders").streamsOpened()).isGreaterThan(1);
+        assertThat(lab.node.pubsub.consumers().get(0).lastStall()).isNull();
+    }
+}
