@@ -2,13 +2,12 @@ package io.github.flowablepubsub.smoke;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import com.google.cloud.pubsub.v1.SubscriptionAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
-import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import com.google.pubsub.v1.DeadLetterPolicy;
 import com.google.pubsub.v1.PubsubMessage;
-import com.google.pubsub.v1.Subscription;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Lab;
@@ -18,30 +17,65 @@ import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventPayload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A round trip on a topic and a subscription of its own. See docs/deployment.md for how to run it in a real project. */
+/** Round trips on topics and subscriptions of their own. See docs/deployment.md for how to run them in a real project. */
 @Tag("once")
 class SmokeTest {
 
+    private static final Logger log = LoggerFactory.getLogger(SmokeTest.class);
+
     private static final String PROJECT = "smoke.project";
+    private static final String PROJECT_NUMBER = "smoke.projectNumber";
+
+    private static final int ATTEMPTS = 5;
+    private static final int SUCCESSORS = 10;
 
     @Test
     @EnabledIfSystemProperty(named = PROJECT, matches = ".+")
     void inTheGivenProject() throws IOException {
-        run(new PubSubConnection(
+        run(givenProject());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = PROJECT_NUMBER, matches = "[0-9]+")
+    void aRejectedMessageWithSuccessorsInTheGivenProject() throws IOException {
+        rejectFirstOfAKey(givenProject(), System.getProperty(PROJECT_NUMBER), name -> {});
+    }
+
+    @Test
+    @Tag("extended")
+    void aRejectedMessageWithSuccessorsOnTheTestServer() throws IOException {
+        try (PubSubServer server = PubSubServer.start()) {
+            rejectFirstOfAKey(
+                    PubSubConnection.toEmulator(PubSubServer.PROJECT, server.endpoint()),
+                    "1",
+                    name -> await().untilAsserted(
+                                    () -> assertThat(server.stats(name).nacks())
+                                            .isGreaterThanOrEqualTo(ATTEMPTS * (1 + SUCCESSORS))));
+        }
+    }
+
+    private static PubSubConnection givenProject() {
+        return new PubSubConnection(
                 System.getProperty(PROJECT),
                 System.getenv("PUBSUB_EMULATOR_HOST"),
                 System.getProperty("smoke.endpoint"),
-                null));
+                null);
     }
 
     @Test
@@ -54,25 +88,66 @@ class SmokeTest {
     }
 
     private static String run(PubSubConnection connection) throws IOException {
-        String name = "flowable-smoke-" + UUID.randomUUID();
-        String topic = connection.fullTopicName(name);
-        String subscription = connection.fullName(name);
-        try (Closer cleanUp = Closer.create()) {
-            TopicAdminClient topics = connection.publisher();
-            cleanUp.register(topics::close);
-            SubscriptionAdminClient subscriptions = connection.subscriptions();
-            cleanUp.register(subscriptions::close);
-            topics.createTopic(topic);
-            cleanUp.register(() -> topics.deleteTopic(topic));
-            subscriptions.createSubscription(Subscription.newBuilder()
-                    .setName(subscription)
-                    .setTopic(topic)
-                    .setEnableMessageOrdering(true)
-                    .build());
-            cleanUp.register(() -> subscriptions.deleteSubscription(subscription));
-            roundTrip(connection, name, topics);
+        try (SmokeResources resources = new SmokeResources(connection)) {
+            String name = resources.create(subscription -> subscription);
+            roundTrip(connection, name, resources.topics);
+            return name;
         }
-        return name;
+    }
+
+    /**
+     * With {@code afterCorrelation}, each nack of a message is followed by nacks of its ordering key's successors. No
+     * message may be lost. How many of them Pub/Sub dead-letters is best effort, so that is only logged.
+     */
+    private static void rejectFirstOfAKey(PubSubConnection connection, String projectNumber, Consumer<String> check)
+            throws IOException {
+        try (SmokeResources resources = new SmokeResources(connection);
+                Node node = Node.start(TestDatabase.H2.create(), new PubSubSettings().setConnection(connection))) {
+            String deadLetters = resources.create(subscription -> subscription.setEnableMessageOrdering(false));
+            String name =
+                    resources.create(subscription -> subscription.setDeadLetterPolicy(DeadLetterPolicy.newBuilder()
+                            .setDeadLetterTopic(connection.fullTopicName(deadLetters))
+                            .setMaxDeliveryAttempts(ATTEMPTS)));
+            resources.allowDeadLettering(projectNumber, name, deadLetters);
+            node.deployProcess(Models.PROCESS).deployEvents(Map.of("e.event", Models.event("auftragAbgeschlossen")));
+            List<String> orders =
+                    IntStream.rangeClosed(0, SUCCESSORS).mapToObj(i -> "A-" + i).toList();
+            orders.stream().skip(1).forEach(order -> node.engine
+                    .getRuntimeService()
+                    .startProcessInstanceByKey("auftrag-ausfuehrung", order, Map.of("auftragId", order)));
+            resources.topics.publish(
+                    connection.fullTopicName(name),
+                    orders.stream()
+                            .map(order -> PubsubMessage.newBuilder()
+                                    .setData(ByteString.copyFromUtf8(Models.completion(order, 1)))
+                                    .setOrderingKey("one-key")
+                                    .putAttributes("order", order)
+                                    .build())
+                            .toList());
+
+            Set<String> dead = ConcurrentHashMap.newKeySet();
+            node.deployEvents(Map.of("in.channel", Models.channel(name, "{\"ack\": \"afterCorrelation\"}")));
+            // A new IAM binding can take minutes to apply.
+            await().atMost(Duration.ofMinutes(connection.emulatorHost() == null ? 10 : 1))
+                    .untilAsserted(() -> {
+                        resources.pull(deadLetters).forEach(message -> dead.add(message.getAttributesOrThrow("order")));
+                        assertThat(orders)
+                                .allMatch(order -> dead.contains(order) || isTriggered(node, order), "arrived");
+                    });
+
+            assertThat(dead).contains(orders.get(0));
+            log.info("Dead-lettered behind one rejected message: {} of {} successors", dead.size() - 1, SUCCESSORS);
+            check.accept(name);
+        }
+    }
+
+    private static boolean isTriggered(Node node, String order) {
+        return node.engine
+                        .getTaskService()
+                        .createTaskQuery()
+                        .processInstanceBusinessKey(order)
+                        .count()
+                > 0;
     }
 
     private static void roundTrip(PubSubConnection connection, String name, TopicAdminClient topics) {

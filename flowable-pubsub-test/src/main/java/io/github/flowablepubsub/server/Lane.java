@@ -41,6 +41,10 @@ final class Lane {
         return !pending.isEmpty();
     }
 
+    boolean isPending(QueuedMessage message) {
+        return pending.contains(message);
+    }
+
     /** Returns whether the lane's next message is in a retry backoff, which also delays all after it. */
     boolean backsOff() {
         return hasPending() && pending.getFirst().backsOff();

@@ -4,7 +4,9 @@ import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,10 @@ final class MessageQueue {
     private final Schedule schedule = backlog.schedule();
     private final Leases leases = backlog.leases();
     private final List<DeadLetter> deadLetters = new ArrayList<>();
+
+    /** Leases that ended because a predecessor of their ordering key failed, by ack id. Clients may still nack them. */
+    private final Map<String, Lease> superseded = new HashMap<>();
+
     private DeliveryPolicy policy;
     private long lastLease;
 
@@ -72,6 +78,7 @@ final class MessageQueue {
     }
 
     AckOutcome ack(String ackId) {
+        superseded.remove(ackId);
         Lease lease = live(ackId);
         if (lease == null) {
             return AckOutcome.INVALID;
@@ -93,6 +100,7 @@ final class MessageQueue {
     }
 
     AckOutcome extend(String ackId, long deadline) {
+        superseded.computeIfPresent(ackId, (id, ended) -> ended.until(deadline));
         Lease lease = live(ackId);
         if (lease == null) {
             return AckOutcome.INVALID;
@@ -106,9 +114,27 @@ final class MessageQueue {
     AckOutcome nack(String ackId) {
         Lease nacked = live(ackId);
         if (nacked == null) {
-            return AckOutcome.INVALID;
+            return nackSuperseded(ackId);
         }
         rewind(nacked.lane(), nacked.message(), nacked::equals);
+        return AckOutcome.DONE;
+    }
+
+    /** Counts an attempt although the message is already being redelivered: by pubsub.proto, any nack is one. */
+    private AckOutcome nackSuperseded(String ackId) {
+        Lease lease = superseded.remove(ackId);
+        if (lease == null || policy.exactlyOnce()) {
+            return AckOutcome.INVALID;
+        }
+        QueuedMessage message = lease.message();
+        if (policy.countsAttempts() && !policy.isDead(message)) {
+            message.countAttempt();
+            // An outstanding message is dead-lettered when its current delivery fails.
+            if (policy.isDead(message) && !message.acked() && lease.lane().isPending(message)) {
+                deadLetter(lease.lane(), message);
+                backlog.settle(lease.lane());
+            }
+        }
         return AckOutcome.DONE;
     }
 
@@ -122,6 +148,7 @@ final class MessageQueue {
 
     /** Fails the deliveries whose ack deadline has passed, and returns how many. */
     int expire(long now) {
+        superseded.values().removeIf(lease -> lease.isOver(now));
         int count = 0;
         for (Lease first = leases.expired(now); first != null; first = leases.expired(now)) {
             count += rewind(first.lane(), first.message(), lease -> lease.isOver(now));
@@ -155,6 +182,7 @@ final class MessageQueue {
     }
 
     void clear() {
+        superseded.clear();
         replay.clear();
     }
 
@@ -201,11 +229,17 @@ final class MessageQueue {
 
     /** Makes the message and its successors pending again; returns how many of their deliveries have failed. */
     private int rewind(Lane lane, QueuedMessage message, Predicate<Lease> failed) {
-        List<Lease> failures =
-                backlog.rewind(lane, message).stream().filter(failed).toList();
-        failures.forEach(lease -> failed(lane, lease.message()));
+        int failures = 0;
+        for (Lease ended : backlog.rewind(lane, message)) {
+            if (failed.test(ended)) {
+                failed(lane, ended.message());
+                failures++;
+            } else {
+                superseded.put(ended.ackId(), ended);
+            }
+        }
         backlog.settle(lane);
-        return failures.size();
+        return failures;
     }
 
     private void failed(Lane lane, QueuedMessage message) {
@@ -215,8 +249,12 @@ final class MessageQueue {
             message.backOffUntil(System.nanoTime() + backOff);
         }
         if (policy.isDead(message)) {
-            lane.hold();
-            deadLetters.add(new DeadLetter(lane, message, policy.deadLetterTopic(), message.failedAttempts()));
+            deadLetter(lane, message);
         }
+    }
+
+    private void deadLetter(Lane lane, QueuedMessage message) {
+        lane.hold();
+        deadLetters.add(new DeadLetter(lane, message, policy.deadLetterTopic(), message.failedAttempts()));
     }
 }

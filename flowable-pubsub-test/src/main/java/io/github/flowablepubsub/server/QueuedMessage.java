@@ -81,8 +81,13 @@ final class QueuedMessage {
     void failed(boolean counted) {
         failures++;
         if (counted) {
-            failedAttempts++;
+            countAttempt();
         }
+    }
+
+    /** Adds a failed delivery to the dead-letter attempts, without affecting the backoff. */
+    void countAttempt() {
+        failedAttempts++;
     }
 
     /** Delays the message's redelivery until the given {@link System#nanoTime()}. */
