@@ -186,6 +186,7 @@ public final class PubSubServer implements AutoCloseable {
      */
     public String createSubscription(String subscription, String topic, SubscriptionOptions options) {
         String name = ResourceNames.subscription(subscription);
+        registry.createIfImplicit(ResourceNames.topic(topic));
         registry.createSubscription(options.apply(name, ResourceNames.topic(topic)));
         return name;
     }
@@ -250,7 +251,8 @@ public final class PubSubServer implements AutoCloseable {
      * remembered, up to 64 MiB.
      */
     public List<PubsubMessage> published(String topic) {
-        return registry.topic(ResourceNames.topic(topic)).latest();
+        String name = ResourceNames.topic(topic);
+        return registry.isImplicit(name) ? List.of() : registry.topic(name).latest();
     }
 
     /** Returns a consistent snapshot of a subscription's counters. */

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 
 /**
  * Gives the application of a Spring test a {@link PubSubServer} with this topic and its subscriptions. Repeat the
- * annotation for more topics.
+ * annotation for more topics. The topic of an outbound channel needs none: it is created on first use.
  *
  * <p>The server and a {@link TestInbox} are beans of the application context, and live as long as it does. The plugin's
  * properties and those of Spring Cloud GCP are set to point at the server.

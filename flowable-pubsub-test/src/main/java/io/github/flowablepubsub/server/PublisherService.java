@@ -71,6 +71,7 @@ final class PublisherService extends PublisherGrpc.PublisherImplBase {
         Calls.answer(responses, () -> {
             request.getMessagesList()
                     .forEach(message -> message.getAttributesMap().keySet().forEach(Limits::requireNotReserved));
+            registry.createIfImplicit(request.getTopic());
             return PublishResponse.newBuilder()
                     .addAllMessageIds(registry.publish(request.getTopic(), request.getMessagesList()))
                     .build();

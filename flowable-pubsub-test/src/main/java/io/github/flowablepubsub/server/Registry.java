@@ -9,7 +9,9 @@ import com.google.pubsub.v1.Topic;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -22,6 +24,8 @@ final class Registry implements DeadLetterTopics {
     private final List<Consumer<Subscription>> listeners = new CopyOnWriteArrayList<>();
     private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
+    private final Set<String> deletedTopics = ConcurrentHashMap.newKeySet();
+    private volatile boolean implicitTopics;
 
     /**
      * Creates an empty registry.
@@ -46,6 +50,26 @@ final class Registry implements DeadLetterTopics {
         return config;
     }
 
+    /** Has {@link #createIfImplicit} create missing topics, except those that were deleted on purpose. */
+    void allowImplicitTopics() {
+        implicitTopics = true;
+    }
+
+    /** Returns whether the topic is missing, and would be created on first use. */
+    boolean isImplicit(String name) {
+        return implicitTopics && !topics.containsKey(name) && !deletedTopics.contains(name);
+    }
+
+    void createIfImplicit(String name) {
+        if (isImplicit(name)) {
+            synchronized (this) {
+                if (isImplicit(name)) {
+                    createTopic(Topic.newBuilder().setName(name).build());
+                }
+            }
+        }
+    }
+
     LiveTopic topic(String name) {
         LiveTopic topic = topics.get(name);
         if (topic == null) {
@@ -67,6 +91,7 @@ final class Registry implements DeadLetterTopics {
 
     synchronized void deleteTopic(String name) {
         topic(name).delete();
+        deletedTopics.add(name);
         topics.remove(name);
     }
 

@@ -1,0 +1,76 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.PubSubTopic;
+import io.github.flowablepubsub.server.TestInbox;
+import java.util.Map;
+import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.annotation.DirtiesContext;
+
+/** The topics of a Spring test: those that its annotation names, and those of outbound channels. */
+@SpringBootTest(classes = TestApp.App.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
+@PubSubTopic(value = "auftrag-abgeschlossen", subscriptions = "auftrag-abgeschlossen-sub")
+@DirtiesContext
+class PubSubTopicTest {
+
+    private final PubSubServer pubSub;
+    private final CloudApp app;
+
+    @Autowired
+    PubSubTopicTest(PubSubServer pubSub, ConfigurableApplicationContext context) {
+        this.pubSub = pubSub;
+        this.app = new CloudApp(context);
+    }
+
+    @Test
+    void aNamedTopicReachesItsChannel(@Autowired RuntimeService runtime, @Autowired TestInbox inbox) {
+        runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
+
+        String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4711\"}");
+
+        assertThat(inbox.awaitOutcome(id).state()).isEqualTo("DONE");
+    }
+
+    @Test
+    void anOutboundTopicNeedsNoAnnotation() {
+        app.outbound("invoices", "");
+        assertThat(pubSub.published("invoices")).isEmpty();
+
+        app.send("invoices");
+
+        assertThat(pubSub.published("invoices")).hasSize(1);
+    }
+
+    @Test
+    void aTestCanSubscribeToAnOutboundTopic() {
+        app.outbound("shipments", "");
+        pubSub.createSubscription("shipments-sub", "shipments");
+
+        app.send("shipments");
+
+        assertThat(pubSub.unacked("shipments-sub")).isEqualTo(1);
+    }
+
+    @Test
+    void aTestCanStillCreateAndDeleteAnOutboundTopic() {
+        app.outbound("returns", "");
+        pubSub.createTopic("returns");
+        app.send("returns");
+
+        pubSub.deleteTopic("returns");
+
+        assertThatThrownBy(() -> app.send("returns")).hasStackTraceContaining("NOT_FOUND");
+    }
+
+    @Test
+    void aTestThatPublishesToAMisspelledTopicFails() {
+        assertThatThrownBy(() -> pubSub.publish("auftrag-abgeschlosen", "{}")).hasMessageContaining("NOT_FOUND");
+    }
+}
