@@ -34,6 +34,7 @@ data "google_project" "this" {
 }
 
 locals {
+  app_roles    = toset(["roles/pubsub.subscriber", "roles/pubsub.viewer"])
   dead_letters = "${var.subscription}-dead-letters"
   pubsub       = "serviceAccount:service-${data.google_project.this.number}@gcp-sa-pubsub.iam.gserviceaccount.com"
 }
@@ -95,11 +96,17 @@ check "dead_letter_retention" {
   }
 }
 
+# Replacing a topic or subscription deletes its bindings but keeps its name, so each binding is replaced with it.
+
 resource "google_pubsub_topic_iam_member" "pubsub_publishes" {
   project = var.project
   topic   = google_pubsub_topic.dead_letters.name
   role    = "roles/pubsub.publisher"
   member  = local.pubsub
+
+  lifecycle {
+    replace_triggered_by = [google_pubsub_topic.dead_letters.id]
+  }
 }
 
 resource "google_pubsub_subscription_iam_member" "pubsub_acks" {
@@ -107,19 +114,37 @@ resource "google_pubsub_subscription_iam_member" "pubsub_acks" {
   subscription = google_pubsub_subscription.this.name
   role         = "roles/pubsub.subscriber"
   member       = local.pubsub
+
+  lifecycle {
+    replace_triggered_by = [google_pubsub_subscription.this.id]
+  }
 }
 
 resource "google_pubsub_subscription_iam_member" "app" {
-  for_each     = toset(["roles/pubsub.subscriber", "roles/pubsub.viewer"])
+  for_each     = local.app_roles
   project      = var.project
   subscription = google_pubsub_subscription.this.name
   role         = each.value
   member       = "serviceAccount:${var.app}"
+
+  lifecycle {
+    replace_triggered_by = [google_pubsub_subscription.this.id]
+  }
+}
+
+moved {
+  from = google_pubsub_subscription_iam_member.app_reads_dead_letters
+  to   = google_pubsub_subscription_iam_member.app_reads_dead_letters["roles/pubsub.subscriber"]
 }
 
 resource "google_pubsub_subscription_iam_member" "app_reads_dead_letters" {
+  for_each     = local.app_roles
   project      = var.project
   subscription = google_pubsub_subscription.dead_letters.name
-  role         = "roles/pubsub.subscriber"
+  role         = each.value
   member       = "serviceAccount:${var.app}"
+
+  lifecycle {
+    replace_triggered_by = [google_pubsub_subscription.dead_letters.id]
+  }
 }

@@ -24,3 +24,4 @@ gcloud pubsub subscriptions add-iam-policy-binding "$subscription" --member="$pu
 gcloud pubsub subscriptions add-iam-policy-binding "$subscription" --member="$app" --role=roles/pubsub.subscriber
 gcloud pubsub subscriptions add-iam-policy-binding "$subscription" --member="$app" --role=roles/pubsub.viewer
 gcloud pubsub subscriptions add-iam-policy-binding "$dead_letters" --member="$app" --role=roles/pubsub.subscriber
+gcloud pubsub subscriptions add-iam-policy-binding "$dead_letters" --member="$app" --role=roles/pubsub.viewer
