@@ -1,0 +1,100 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import java.util.Map;
+import java.util.UUID;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.TaskService;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.spring.SpringProcessEngineConfiguration;
+import org.flowable.spring.boot.EngineConfigurationConfigurer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+
+/** The first rolling deploy in the two releases that docs/deployment.md describes: the jar, then the channel file. */
+@Tag("extended")
+@Tag("once")
+class FirstDeployTest {
+
+    private static final String NO_CHANNEL_FILE = "--flowable.eventregistry.resource-suffixes=**.event";
+
+    private final TestApp testApp = new TestApp();
+    private final String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+    /** With the auto-configurations excluded, only the service loader could still add the plugin. */
+    static class NoServiceLoader {
+
+        @Bean
+        EngineConfigurationConfigurer<SpringProcessEngineConfiguration> noServiceLoader() {
+            return engine -> engine.setEnableConfiguratorServiceLoader(false);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        testApp.close();
+    }
+
+    @Test
+    void everyNodeWorksAndRestartsBesideTheNextRelease() {
+        try (var old = withoutJar();
+                var first = withJar()) {
+            assertThat(first.getBean(PubSubEngineConfigurator.class).runtime().consumers())
+                    .isEmpty();
+            startOrder(old, "1");
+            try (var restarted = withoutJar()) {
+                startOrder(restarted, "2");
+            }
+        }
+
+        try (var first = withJar();
+                var second = testApp.run(database)) {
+            startOrder(first, "3");
+            completeOrder(second, "1");
+        }
+        try (var restarted = withJar()) {
+            completeOrder(restarted, "2");
+            completeOrder(restarted, "3");
+        }
+
+        // What a single release would do to the old nodes.
+        assertThatThrownBy(() -> withoutJar().close())
+                .hasStackTraceContaining("Not supported inbound channel model type was found pubsub");
+    }
+
+    private ConfigurableApplicationContext withoutJar() {
+        return testApp.run(
+                NoServiceLoader.class,
+                database,
+                NO_CHANNEL_FILE,
+                "--spring.autoconfigure.exclude=" + PubSubAutoConfiguration.class.getName() + ","
+                        + PubSubDisabledAutoConfiguration.class.getName());
+    }
+
+    private ConfigurableApplicationContext withJar() {
+        return testApp.run(database, NO_CHANNEL_FILE);
+    }
+
+    private static void startOrder(ConfigurableApplicationContext node, String order) {
+        assertThat(node.getBean(EventRepositoryService.class).getEventModelByKey("auftragAbgeschlossen"))
+                .isNotNull();
+        node.getBean(RuntimeService.class)
+                .startProcessInstanceByKey("auftrag-ausfuehrung", order, Map.of("auftragId", order));
+    }
+
+    private void completeOrder(ConfigurableApplicationContext node, String order) {
+        testApp.server.publish("rueckmeldungen", "{\"auftragId\": \"" + order + "\"}");
+        await().until(() -> node.getBean(TaskService.class)
+                        .createTaskQuery()
+                        .processInstanceBusinessKey(order)
+                        .count()
+                == 1);
+    }
+}
