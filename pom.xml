@@ -523,6 +523,8 @@
                 <include>**/mirror/MirrorSettings.java</include>
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
+                <include>**/operations/FailedJob.java</include>
+                <include>**/operations/Progress.java</include>
                 <include>**/operations/EditPreview.java</include>
                 <include>**/operations/InboxBulk.java</include>
                 <include>**/operations/InboxPage.java</include>

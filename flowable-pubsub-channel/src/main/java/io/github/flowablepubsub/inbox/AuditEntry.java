@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param at time of the action
  * @param actor the operator; null if unknown, as for a dead-letter job that was moved
  * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code PAUSE},
- *     {@code RESUME} or {@code RETRY_SEND}
+ *     {@code RESUME}, {@code RETRY_SEND} or {@code RETRY_JOB}
  * @param why the operator's reason; null if none was given
  * @param detail what the action applied to, such as the previous state
- * @param channel key of the channel
+ * @param channel key of the channel; empty for an action on a job
  * @param channelTenant tenant of the channel; empty if it has none
- * @param row id of the message's row; null for an action on a channel or a send
+ * @param row id of the message's row; null for an action on a channel, a send or a job
  * @param instance id of the instance that the action affected; null if there is none
  */
 public record AuditEntry(

@@ -3,13 +3,16 @@ package io.github.flowablepubsub.instances;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.operations.Diagram;
+import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.InstanceQueries;
+import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,13 @@ public final class EngineInstanceQueries implements InstanceQueries {
     }
 
     @Override
+    public @Nullable FailedJob failedJob(InboxSession session, String instance, String job) {
+        List<FailedJob> found =
+                new FailedJobQuery(session).find(List.of(Texts.inBasicPlane(instance)), Texts.inBasicPlane(job), 1);
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    @Override
     public Timeline search(String text) {
         return transactions.call(session -> new TimelineSearch(session, channels).byText(text));
     }
@@ -64,5 +74,10 @@ public final class EngineInstanceQueries implements InstanceQueries {
     @Override
     public Optional<Diagram> diagram(String instance) {
         return transactions.call(session -> DiagramReader.read(Texts.inBasicPlane(instance)));
+    }
+
+    @Override
+    public Optional<Progress> progress(String instance) {
+        return transactions.call(session -> ProgressReader.read(session, channels, Texts.inBasicPlane(instance)));
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the jobs of send tasks that publish to Pub/Sub, within a transaction. */
 final class SendQuery {
     private final InstanceMapper mapper;
+    private final Definitions definitions = new Definitions();
     private final Set<String> outbound = new TreeSet<>();
 
     /** What a send task publishes, and to which Pub/Sub channels. */
@@ -96,7 +97,8 @@ final class SendQuery {
                 group.activity(),
                 row.since(),
                 state == Sends.State.FAILING ? row.due() : null,
-                row.error());
+                row.error(),
+                definitions.activityName(group.definition(), group.activity()));
     }
 
     /**

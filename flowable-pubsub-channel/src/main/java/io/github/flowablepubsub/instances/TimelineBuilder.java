@@ -1,45 +1,59 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.engine.impl.util.CommandContextUtil;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Merges messages, operator actions and the engine's record of some instances into one timeline, within a transaction. */
 final class TimelineBuilder {
-    private static final String SEND_TASK = "sendEventServiceTask";
-
     private final InboxSession session;
     private final ChannelRegistry channels;
-    private final Map<String, Timeline.Instance> instances;
+    private final CorrelationLookup correlations;
+    private final Definitions definitions = new Definitions();
+    private final Map<String, InstanceRow> instances;
+    private final Map<String, String> callers;
     private final List<Timeline.Entry> entries = new ArrayList<>();
 
-    private record TaskRun(
-            String definition,
-            String activity,
-            String execution,
-            Date start,
-            @Nullable Date end,
-            @Nullable String deleteReason) {}
+    /** The correlation key of the first message that triggered each instance. */
+    private final Map<String, String> keys = new HashMap<>();
 
-    TimelineBuilder(InboxSession session, ChannelRegistry channels, Map<String, Timeline.Instance> instances) {
+    private final Map<String, Map<String, String>> activityNames = new HashMap<>();
+
+    /**
+     * Creates a builder for these instances.
+     *
+     * @param callers the id of each called instance's caller
+     */
+    TimelineBuilder(
+            InboxSession session,
+            ChannelRegistry channels,
+            CorrelationLookup correlations,
+            Map<String, InstanceRow> instances,
+            Map<String, String> callers) {
         this.session = session;
         this.channels = channels;
+        this.correlations = correlations;
         this.instances = instances;
+        this.callers = callers;
     }
 
     void add(InboxMessage message, Triggered triggered) {
@@ -56,6 +70,10 @@ final class TimelineBuilder {
         for (Triggered.Receiver receiver : triggered.receivers()) {
             entries.add(new Timeline.Delivered(
                     delivered, message.id(), message.eventKey(), receiver.instance(), receiver.activity()));
+            addName(receiver.instance(), receiver.activity());
+            if (message.correlationKey() != null) {
+                keys.putIfAbsent(receiver.instance(), message.correlationKey());
+            }
         }
     }
 
@@ -66,88 +84,95 @@ final class TimelineBuilder {
     Timeline build(List<String> suggestions, boolean complete) {
         List<WaitingInstance> waiting = List.of();
         List<Sends.Send> unsent = List.of();
+        List<FailedJob> failed = List.of();
         if (!instances.isEmpty()) {
-            SendQuery sends = new SendQuery(session);
             waiting = new WaitQuery(session, channels, instances.keySet())
                     .waiting(TimelineSearch.MAX_ENTRIES)
                     .instances();
+            waiting.forEach(wait -> addName(wait.instance(), wait.activity()));
+            SendQuery sends = new SendQuery(session);
             unsent = sends.find(instances.keySet(), null, TimelineSearch.MAX_ENTRIES)
                     .unsent();
-            for (Timeline.Instance instance : instances.values()) {
-                addHistory(instance, sends, unsent);
-            }
+            failed = failedJobs(unsent);
+            addHistory(new SendHistory(session, definitions, sends, unsent));
         }
         entries.sort(Comparator.comparing(Timeline.Entry::at));
-        return new Timeline(entries, List.copyOf(instances.values()), waiting, unsent, suggestions, complete);
+        return new Timeline(entries, namedInstances(), waiting, unsent, suggestions, complete, failed);
     }
 
-    private void addHistory(Timeline.Instance instance, SendQuery sends, List<Sends.Send> unsent) {
-        if (instance.started() != null) {
-            entries.add(new Timeline.Started(instance.started(), instance.id()));
-        }
-        for (TaskRun run : sendTaskRuns(instance)) {
-            boolean outstanding = run.end() == null
-                    && unsent.stream().anyMatch(send -> send.execution().equals(run.execution()));
-            // The engine does not record whether a cancelled task had published its event.
-            if (!outstanding && run.deleteReason() == null) {
-                sends.task(run.definition(), run.activity())
-                        .ifPresent(task -> entries.add(new Timeline.Sent(
-                                sentAt(run, task), task.channel(), task.event(), instance.id(), run.activity())));
+    private List<FailedJob> failedJobs(List<Sends.Send> unsent) {
+        Set<String> sendJobs = unsent.stream().map(Sends.Send::job).collect(Collectors.toSet());
+        return new FailedJobQuery(session)
+                .find(instances.keySet(), null, TimelineSearch.MAX_ENTRIES).stream()
+                        .filter(job -> !sendJobs.contains(job.job()))
+                        .toList();
+    }
+
+    /** Adds starts, sends and ends. Within one millisecond, a caller starts before and ends after what it calls. */
+    private void addHistory(SendHistory sends) {
+        List<InstanceRow> callersFirst = instances.values().stream()
+                .sorted(Comparator.comparingInt(instance -> depth(instance.id())))
+                .toList();
+        for (InstanceRow instance : callersFirst) {
+            if (instance.started() != null) {
+                entries.add(new Timeline.Started(instance.started(), instance.id()));
+            }
+            for (Timeline.Entry send : sends.of(instance.id(), instance.ended() == null)) {
+                entries.add(send);
+                addName(
+                        instance.id(),
+                        send instanceof Timeline.Sent sent
+                                ? sent.activity()
+                                : ((Timeline.Unconfirmed) send).activity());
             }
         }
-        if (instance.ended() != null) {
-            entries.add(new Timeline.Ended(instance.ended(), instance.id()));
+        for (InstanceRow instance : Lists.reverse(callersFirst)) {
+            if (instance.ended() != null) {
+                entries.add(new Timeline.Ended(instance.ended(), instance.id()));
+            }
         }
     }
 
-    private static Instant sentAt(TaskRun run, SendQuery.Task task) {
-        if (task.awaitsReply() || run.end() == null) {
-            return run.start().toInstant();
-        }
-        return run.end().toInstant();
+    private int depth(String instance) {
+        String caller = callers.get(instance);
+        return caller == null ? 0 : 1 + depth(caller);
     }
 
-    /**
-     * Returns an instance's runs of send tasks. A running instance is read from the runtime tables, which have them at
-     * any history level.
-     */
-    private static List<TaskRun> sendTaskRuns(Timeline.Instance instance) {
-        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
-        if (instance.ended() == null || !engine.isDbHistoryUsed()) {
-            return engine
-                    .getRuntimeService()
-                    .createActivityInstanceQuery()
-                    .processInstanceId(instance.id())
-                    .activityType(SEND_TASK)
-                    .orderByActivityInstanceStartTime()
-                    .desc()
-                    .listPage(0, TimelineSearch.MAX_ENTRIES)
-                    .stream()
-                    .map(run -> new TaskRun(
-                            run.getProcessDefinitionId(),
-                            run.getActivityId(),
-                            run.getExecutionId(),
-                            run.getStartTime(),
-                            run.getEndTime(),
-                            run.getDeleteReason()))
-                    .toList();
+    private void addName(String instance, @Nullable String activity) {
+        InstanceRow row = instances.get(instance);
+        String name = row == null ? null : definitions.activityName(row.definition(), activity);
+        if (name != null) {
+            activityNames.computeIfAbsent(instance, id -> new TreeMap<>()).put(activity, name);
         }
-        return engine
-                .getHistoryService()
-                .createHistoricActivityInstanceQuery()
-                .processInstanceId(instance.id())
-                .activityType(SEND_TASK)
-                .orderByHistoricActivityInstanceStartTime()
-                .desc()
-                .listPage(0, TimelineSearch.MAX_ENTRIES)
-                .stream()
-                .map(run -> new TaskRun(
-                        run.getProcessDefinitionId(),
-                        run.getActivityId(),
-                        run.getExecutionId(),
-                        run.getStartTime(),
-                        run.getEndTime(),
-                        run.getDeleteReason()))
+    }
+
+    private List<Timeline.Instance> namedInstances() {
+        Map<String, String> names = Definitions.names(
+                session,
+                instances.values().stream().map(InstanceRow::definition).toList());
+        return instances.values().stream()
+                .map(row -> new Timeline.Instance(
+                        row.id(),
+                        row.definition(),
+                        row.businessKey(),
+                        row.started(),
+                        row.ended(),
+                        names.getOrDefault(row.definition(), row.definition()),
+                        correlationKey(row),
+                        callers.get(row.id()),
+                        activityNames.getOrDefault(row.id(), Map.of())))
                 .toList();
+    }
+
+    private @Nullable String correlationKey(InstanceRow instance) {
+        String key = keys.get(instance.id());
+        if (key != null || instance.ended() != null) {
+            return key;
+        }
+        List<String> values = correlations.keysOf(List.of(instance.id())).stream()
+                .distinct()
+                .sorted()
+                .toList();
+        return values.isEmpty() ? null : String.join(", ", values);
     }
 }

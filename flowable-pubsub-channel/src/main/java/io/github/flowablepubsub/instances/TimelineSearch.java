@@ -9,6 +9,7 @@ import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
+import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
@@ -44,8 +45,12 @@ final class TimelineSearch {
     private final Set<String> keys = new LinkedHashSet<>();
     private final Map<Long, InboxMessage> messages = new TreeMap<>();
     private final Map<Long, Triggered> triggered = new HashMap<>();
-    private final Map<String, Timeline.Instance> instances = new LinkedHashMap<>();
+    private final Map<String, InstanceMapper.InstanceRow> instances = new LinkedHashMap<>();
+    private final Map<String, String> callers = new HashMap<>();
     private final Map<Long, AuditEntry> actions = new TreeMap<>();
+
+    /** The instances that a key, an id or a message led to, as opposed to a call activity. */
+    private final Set<String> hits = new LinkedHashSet<>();
 
     TimelineSearch(InboxSession session, ChannelRegistry channels) {
         this.session = session;
@@ -83,7 +88,7 @@ final class TimelineSearch {
 
     private Timeline timeline(List<String> suggestions) {
         addRelated();
-        TimelineBuilder timeline = new TimelineBuilder(session, channels, instances);
+        TimelineBuilder timeline = new TimelineBuilder(session, channels, correlations, instances, callers);
         messages.values()
                 .forEach(message -> timeline.add(message, triggered.getOrDefault(message.id(), Triggered.NONE)));
         actions.values().forEach(timeline::add);
@@ -97,6 +102,7 @@ final class TimelineSearch {
      * any of them.
      */
     private void addRelated() {
+        addCallers();
         Set<String> related = new LinkedHashSet<>();
         messages.values().stream()
                 .map(InboxMessage::correlationKey)
@@ -104,17 +110,50 @@ final class TimelineSearch {
                 .forEach(related::add);
         if (!instances.isEmpty()) {
             instances.values().stream()
-                    .map(Timeline.Instance::businessKey)
+                    .map(InstanceMapper.InstanceRow::businessKey)
                     .filter(Objects::nonNull)
                     .forEach(related::add);
             related.addAll(correlations.keysOf(instances.keySet()));
         }
         related.stream().limit(MAX_KEYS).forEach(this::addKey);
+        addCalled();
+        addCallers();
         if (!instances.isEmpty()) {
             addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, instances.keySet(), MAX_ENTRIES));
         }
         addActions(ActionMapper.AuditColumn.INBOX_ID_, messages.keySet());
         addActions(ActionMapper.AuditColumn.INSTANCE_ID_, instances.keySet());
+    }
+
+    /** Adds the chain of callers of each instance. */
+    private void addCallers() {
+        List<String> called = List.copyOf(instances.keySet());
+        while (!called.isEmpty()) {
+            List<ProgressMapper.CallerRow> rows = session.progress().callers(called, engine.isDbHistoryUsed());
+            rows.forEach(row -> callers.put(row.called(), row.caller()));
+            called = addUnknown(rows.stream().map(ProgressMapper.CallerRow::caller));
+        }
+    }
+
+    /** Adds what the hits have called, at any depth. A mere caller is left out: it may run many other orders. */
+    private void addCalled() {
+        List<String> calling = List.copyOf(hits);
+        List<ProgressMapper.ActivityTable> tables = engine.isDbHistoryUsed()
+                ? List.of(ProgressMapper.ActivityTable.values())
+                : List.of(ProgressMapper.ActivityTable.ACT_RU_ACTINST);
+        while (!calling.isEmpty()) {
+            List<ProgressMapper.CallRow> rows = new ArrayList<>();
+            for (ProgressMapper.ActivityTable table : tables) {
+                rows.addAll(session.progress().calls(table, calling, MAX_INSTANCES));
+            }
+            calling = addUnknown(rows.stream().map(ProgressMapper.CallRow::called));
+        }
+    }
+
+    /** Adds the instances that the timeline lacks and has room for, and returns their ids. */
+    private List<String> addUnknown(Stream<String> ids) {
+        return loadInstances(
+                false, ids.filter(id -> !instances.containsKey(id)).distinct().toList());
     }
 
     private void addKey(String key) {
@@ -148,25 +187,30 @@ final class TimelineSearch {
                         .flatMap(each -> each.receivers().stream())
                         .map(Triggered.Receiver::instance)
                         .distinct()
-                        .filter(id -> !instances.containsKey(id))
+                        .filter(id -> !hits.contains(id))
                         .toList());
     }
 
     private void addInstances(boolean byBusinessKey, List<String> values) {
+        hits.addAll(loadInstances(byBusinessKey, values));
+    }
+
+    /** Returns the ids of the matching instances that are now part of the timeline. */
+    private List<String> loadInstances(boolean byBusinessKey, List<String> values) {
         if (values.isEmpty()) {
-            return;
+            return List.of();
         }
+        Set<String> found = new LinkedHashSet<>();
         List<String> comparable = values.stream().map(this::forEngineTables).toList();
         for (InstanceMapper.InstanceTable table : instanceTables()) {
             for (InstanceMapper.InstanceRow row : mapper.instances(table, byBusinessKey, comparable, MAX_INSTANCES)) {
-                if (instances.size() < MAX_INSTANCES) {
-                    instances.putIfAbsent(
-                            row.id(),
-                            new Timeline.Instance(
-                                    row.id(), row.definition(), row.businessKey(), row.started(), row.ended()));
+                if (instances.size() < MAX_INSTANCES || instances.containsKey(row.id())) {
+                    instances.putIfAbsent(row.id(), row);
+                    found.add(row.id());
                 }
             }
         }
+        return List.copyOf(found);
     }
 
     private List<InstanceMapper.InstanceTable> instanceTables() {

@@ -18,9 +18,15 @@ public interface InstanceQueries {
     /** Finds the unsent event of a job, within the caller's transaction; null if the job is no such send. */
     Sends.@Nullable Send unsent(InboxSession session, String job);
 
+    /** Finds a failed job of an instance, within the caller's transaction; null if the instance has no such job. */
+    @Nullable
+    FailedJob failedJob(InboxSession session, String instance, String job);
+
     Timeline search(String text);
 
     Timeline timeline(long row);
 
     Optional<Diagram> diagram(String instance);
+
+    Optional<Progress> progress(String instance);
 }

@@ -23,7 +23,8 @@ record OperatorAction(Kind kind, String actor, @Nullable String why) {
         EDIT,
         PAUSE,
         RESUME,
-        RETRY_SEND
+        RETRY_SEND,
+        RETRY_JOB
     }
 
     OperatorAction {

@@ -406,6 +406,21 @@ public final class PubSubInboxService {
     }
 
     /**
+     * Makes a failing or dead-lettered job of a process or case instance executable at once. The engine's async
+     * executor then runs it.
+     *
+     * @param instance {@link FailedJob#instance()} of the job
+     * @param job {@link FailedJob#job()} of the job
+     * @param why the reason for the audit trail; may be null
+     * @return false if the instance has no such job, or is suspended
+     * @throws IllegalArgumentException if the actor is blank
+     */
+    public boolean retryJob(String instance, String job, String actor, @Nullable String why) {
+        return new JobRetry(transactions, instances)
+                .retry(instance, job, new OperatorAction(OperatorAction.Kind.RETRY_JOB, actor, why));
+    }
+
+    /**
      * Finds the messages, instances and operator actions of one business object, such as an order. A prefix that
      * matches several keys gives {@link Timeline#suggestions()}.
      *
@@ -442,6 +457,17 @@ public final class PubSubInboxService {
      */
     public Optional<Diagram> diagram(String instance) {
         return instances.diagram(instance);
+    }
+
+    /**
+     * Returns the path that a process instance has taken, its tokens with their states, and the instances that it has
+     * called. An ended instance needs the engine's history.
+     *
+     * @param instance id of the process instance
+     * @return empty if there is no such process instance, or its definition was deleted
+     */
+    public Optional<Progress> progress(String instance) {
+        return instances.progress(instance);
     }
 
     /**

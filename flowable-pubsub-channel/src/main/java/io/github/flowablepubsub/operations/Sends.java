@@ -43,6 +43,7 @@ public record Sends(List<Channel> channels, List<Send> unsent) {
      * @param job id of the engine's job
      * @param nextAttempt when the job executor retries it; null unless the state is {@code FAILING}
      * @param error the job's exception message; null if it has not failed
+     * @param activityName the task's name in the model; null if it has none
      */
     public record Send(
             String job,
@@ -56,5 +57,37 @@ public record Sends(List<Channel> channels, List<Send> unsent) {
             String activity,
             @Nullable Instant since,
             @Nullable Instant nextAttempt,
-            @Nullable String error) {}
+            @Nullable String error,
+            @Nullable String activityName) {
+
+        /** Creates a send whose task has no name. */
+        public Send(
+                String job,
+                State state,
+                String channel,
+                String tenant,
+                String event,
+                String instance,
+                String execution,
+                @Nullable String businessKey,
+                String activity,
+                @Nullable Instant since,
+                @Nullable Instant nextAttempt,
+                @Nullable String error) {
+            this(
+                    job,
+                    state,
+                    channel,
+                    tenant,
+                    event,
+                    instance,
+                    execution,
+                    businessKey,
+                    activity,
+                    since,
+                    nextAttempt,
+                    error,
+                    null);
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param unsent the events that they have not published yet
  * @param suggestions other keys that begin with the search text
  * @param complete false if there are more messages, instances or operator actions than a timeline holds
+ * @param failedJobs up to 200 failed jobs of its instances, dead-lettered ones first, without those of {@code unsent}
  */
 public record Timeline(
         List<Entry> entries,
@@ -22,19 +24,51 @@ public record Timeline(
         List<WaitingInstance> waiting,
         List<Sends.Send> unsent,
         List<String> suggestions,
-        boolean complete) {
+        boolean complete,
+        List<FailedJob> failedJobs) {
+
+    /** Creates a timeline without failed jobs. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete) {
+        this(entries, instances, waiting, unsent, suggestions, complete, List.of());
+    }
 
     /**
      * A process or case instance that belongs to a timeline.
      *
      * @param ended null while it runs
+     * @param name name of the process or case, or its key if it has none
+     * @param correlationKey the key of the first message that triggered it, or else the values of its variables that
+     *     are named like a correlation parameter; null if neither is known
+     * @param caller id of the process instance whose call activity started it; null if there is none
+     * @param activityNames the model's names of the activities that the timeline's entries and waits refer to, by id
      */
     public record Instance(
             String id,
             String definition,
             @Nullable String businessKey,
             @Nullable Instant started,
-            @Nullable Instant ended) {}
+            @Nullable Instant ended,
+            String name,
+            @Nullable String correlationKey,
+            @Nullable String caller,
+            Map<String, String> activityNames) {
+
+        /** Creates an instance that is named by its definition's id, and has no caller. */
+        public Instance(
+                String id,
+                String definition,
+                @Nullable String businessKey,
+                @Nullable Instant started,
+                @Nullable Instant ended) {
+            this(id, definition, businessKey, started, ended, definition, null, null, Map.of());
+        }
+    }
 
     /** One thing that happened in a timeline. Later releases may add kinds of entry. */
     public sealed interface Entry {
@@ -63,9 +97,15 @@ public record Timeline(
     public record Delivered(Instant at, long row, @Nullable String event, String instance, @Nullable String activity)
             implements Entry {}
 
-    /** An event was published. For a task that waits for a reply, the time is that of the task's start. */
+    /** Pub/Sub confirmed an event, at this time. */
     public record Sent(Instant at, String channel, String event, String instance, String activity) implements Entry {}
 
-    /** An operator acted on a message or a send. */
+    /**
+     * A send task began at this time, and neither a job nor a confirmation of it is recorded. It was cancelled or
+     * skipped, or run by an earlier release. The event may or may not have been published.
+     */
+    public record Unconfirmed(Instant at, String event, String instance, String activity) implements Entry {}
+
+    /** An operator acted on a message, a send or a job. */
     public record Action(Instant at, AuditEntry audit) implements Entry {}
 }

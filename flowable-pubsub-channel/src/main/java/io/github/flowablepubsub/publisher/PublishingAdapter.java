@@ -79,6 +79,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
             }
             publisher.publish(connections, channel, message.build());
         });
+        SendReceipts.confirmed(channel.key(), event.getEventInstance().getEventKey());
     }
 
     /**

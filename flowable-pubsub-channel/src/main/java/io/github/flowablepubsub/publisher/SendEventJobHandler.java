@@ -41,10 +41,12 @@ public record SendEventJobHandler(JobHandler job) implements JobHandler {
                 MessageKeys.EVENT_ID,
                 entity.getCorrelationId() + "-"
                         + execution.getStartTime().toInstant().toEpochMilli());
+        context.addAttribute(SendReceipts.SENDER, execution);
         try {
             job.execute(entity, configuration, scope, context);
         } finally {
             context.removeAttribute(MessageKeys.EVENT_ID);
+            context.removeAttribute(SendReceipts.SENDER);
         }
     }
 }

@@ -60,6 +60,10 @@ public final class InboxSession {
         return session.getCustomMapper(InstanceMapper.class);
     }
 
+    public ProgressMapper progress() {
+        return session.getCustomMapper(ProgressMapper.class);
+    }
+
     /**
      * Locks a lane until the transaction ends.
      *

@@ -89,7 +89,8 @@ public final class InboxTransactions {
                 CleanupMapper.class,
                 EngineMapper.class,
                 ActionMapper.class,
-                InstanceMapper.class)) {
+                InstanceMapper.class,
+                ProgressMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // also loads the mapper's XML file
             }

@@ -90,6 +90,7 @@ class ArchitectureTest {
             publisher -> channel
             publisher -> connection
             publisher -> events
+            publisher -> store
             publisher -> support
             relay -> capacity
             relay -> channel

@@ -7,9 +7,13 @@ import io.github.flowablepubsub.correlation.CaseTest;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -37,6 +41,39 @@ class CaseOrdersTest {
                     .anyMatch(entry -> entry instanceof Timeline.Delivered delivered
                             && delivered.instance().equals(instance)
                             && wait.activity().equals(delivered.activity()));
+        }
+    }
+
+    @Test
+    void aFailedJobOfACaseIsListedAndRetried() {
+        Queue<String> stock = new ConcurrentLinkedQueue<>();
+        try (CaseLab lab = new CaseLab(Map.of("stock", stock))) {
+            lab.deployCase(
+                    """
+                    <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL"
+                        xmlns:flowable="http://flowable.org/cmmn" targetNamespace="test">
+                      <case id="picking" name="Picking"><casePlanModel id="plan">
+                        <planItem id="i-pick" definitionRef="pick"/>
+                        <task id="pick" name="Pick it" flowable:async="true" flowable:type="java" flowable:expression="${stock.remove()}"/>
+                      </casePlanModel></case>
+                    </definitions>
+                    """);
+            lab.runJobs();
+            String instance = lab.startCase("picking", "A-2");
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+            Timeline failing = await().atMost(Duration.ofSeconds(30))
+                    .until(() -> inbox.search(instance), found -> !found.failedJobs()
+                            .isEmpty());
+            assertThat(failing.instances()).extracting(Timeline.Instance::name).containsExactly("Picking");
+            assertThat(inbox.progress(instance)).isEmpty();
+            FailedJob job = failing.failedJobs().get(0);
+            assertThat(job)
+                    .extracting(FailedJob::activityName, FailedJob::exception)
+                    .containsExactly("Pick it", "java.util.NoSuchElementException");
+
+            stock.add("parcel");
+            assertThat(inbox.retryJob(instance, job.job(), "erika", null)).isTrue();
+            await().atMost(Duration.ofSeconds(30)).until(() -> lab.cases("picking") == 0);
         }
     }
 }

@@ -42,6 +42,12 @@ public final class CaseLab implements AutoCloseable {
                 .deploy();
     }
 
+    /** Starts the case engine's own job executor. */
+    public void runJobs() {
+        cmmn.setAsyncFailedJobWaitTime(3600);
+        cmmn.getAsyncExecutor().start();
+    }
+
     public CmmnRuntimeService cases() {
         return cmmn.getCmmnRuntimeService();
     }

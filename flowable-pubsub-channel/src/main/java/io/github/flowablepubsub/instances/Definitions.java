@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.store.InboxSession;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.Process;
+import org.flowable.common.engine.api.FlowableObjectNotFoundException;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up models and their names, within a transaction. */
+final class Definitions {
+    private final Map<String, Optional<Process>> processes = new HashMap<>();
+
+    /** Returns the name of each process or case definition. One that was deleted is named by its id. */
+    static Map<String, String> names(InboxSession session, Collection<String> definitions) {
+        Map<String, String> names = new HashMap<>();
+        definitions.forEach(id -> names.put(id, id));
+        if (!definitions.isEmpty()) {
+            session.progress()
+                    .definitionNames(definitions, WaitQuery.hasCases())
+                    .forEach(row -> names.put(row.id(), row.name()));
+        }
+        return names;
+    }
+
+    /** Returns a definition's process; empty for a case, and for a deleted definition whose history was kept. */
+    Optional<Process> process(String definition) {
+        return processes.computeIfAbsent(definition, id -> {
+            try {
+                return Optional.of(ProcessDefinitionUtil.getProcess(id));
+            } catch (FlowableObjectNotFoundException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    Optional<FlowElement> element(String definition, String id) {
+        return process(definition).map(process -> process.getFlowElement(id, true));
+    }
+
+    /** Returns an activity's name in the model; null if it has none. */
+    @Nullable
+    String activityName(String definition, @Nullable String activity) {
+        return Optional.ofNullable(activity)
+                .flatMap(id -> element(definition, id))
+                .map(FlowElement::getName)
+                .filter(name -> !name.isBlank())
+                .orElse(null);
+    }
+}

@@ -1,0 +1,192 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.collect.Lists;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.Progress;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
+import io.github.flowablepubsub.store.ProgressMapper;
+import io.github.flowablepubsub.store.ProgressMapper.ActivityCount;
+import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.EventSubProcess;
+import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.Process;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.StartEvent;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the path, tokens and called instances of one process instance, within a transaction. */
+final class ProgressReader {
+    private static final int MAX_CALLS = 20;
+
+    /** The most overdue tokens that are told from waiting ones. */
+    private static final int MAX_OVERDUE = 10_000;
+
+    private final InboxSession session;
+    private final ChannelRegistry channels;
+    private final ProgressMapper mapper;
+    private final String instance;
+    private final ActivityTable activities;
+    private final Process process;
+    private final BpmnDrawing.Result drawing;
+
+    private ProgressReader(InboxSession session, ChannelRegistry channels, InstanceRow row, Process process) {
+        this.session = session;
+        this.channels = channels;
+        this.mapper = session.progress();
+        this.instance = row.id();
+        this.activities = row.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
+        this.process = process;
+        this.drawing = BpmnDrawing.of(ProcessDefinitionUtil.getBpmnModel(row.definition()), process);
+    }
+
+    /** Returns empty if the engine knows no such process instance, or its definition was deleted. */
+    static Optional<Progress> read(InboxSession session, ChannelRegistry channels, String instance) {
+        return instances(session, List.of(instance)).values().stream()
+                .findFirst()
+                .flatMap(row -> new Definitions()
+                        .process(row.definition())
+                        .map(process -> new ProgressReader(session, channels, row, process).read()));
+    }
+
+    private static Map<String, InstanceRow> instances(InboxSession session, List<String> ids) {
+        Map<String, InstanceRow> found = new HashMap<>();
+        List<InstanceTable> tables =
+                CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed()
+                        ? List.of(InstanceTable.ACT_RU_EXECUTION, InstanceTable.ACT_HI_PROCINST)
+                        : List.of(InstanceTable.ACT_RU_EXECUTION);
+        for (InstanceTable table : tables) {
+            if (found.size() < ids.size()) {
+                session.instances()
+                        .instances(table, false, ids, ids.size())
+                        .forEach(row -> found.putIfAbsent(row.id(), row));
+            }
+        }
+        return found;
+    }
+
+    private Progress read() {
+        Set<String> visited = new LinkedHashSet<>(mapper.visited(activities, instance));
+        List<String> path = visited.stream()
+                .filter(id -> element(id) instanceof FlowNode node && wasPassed(node, visited))
+                .toList();
+        List<String> flows = visited.stream()
+                .filter(id -> element(id) instanceof SequenceFlow)
+                .toList();
+        List<Progress.Tokens> tokens = activities == ActivityTable.ACT_RU_ACTINST ? tokens() : List.of();
+        Stream<String> mentioned = Stream.concat(path.stream(), tokens.stream().map(Progress.Tokens::activity));
+        return new Progress(drawing.xml(), names(mentioned), path, flows, tokens, calls());
+    }
+
+    private @Nullable FlowElement element(String id) {
+        return process.getFlowElement(id, true);
+    }
+
+    /** Returns whether the engine gives this element an execution and an activity instance before it occurs. */
+    private static boolean isListener(@Nullable FlowElement element) {
+        return element instanceof BoundaryEvent
+                || (element instanceof StartEvent && element.getParentContainer() instanceof EventSubProcess);
+    }
+
+    /** Returns false for a visited element that still waits or was cancelled, as far as its outgoing flows show. */
+    private static boolean wasPassed(FlowNode node, Set<String> visited) {
+        if (node.getOutgoingFlows().isEmpty()) {
+            return !isListener(node);
+        }
+        // The engine makes up an id for a flow that has none.
+        return node.getOutgoingFlows().stream()
+                .anyMatch(flow -> visited.contains(flow.getId())
+                        || visited.contains("_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef()));
+    }
+
+    private List<Progress.Tokens> tokens() {
+        Map<String, Long> executions = byActivity(mapper.executions(instance));
+        Map<String, Long> failed = byActivity(mapper.failedJobCounts(instance));
+        Map<String, Long> overdue = new WaitQuery(session, channels, List.of(instance))
+                .overdue(false, MAX_OVERDUE).instances().stream()
+                        .map(WaitingInstance::activity)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.groupingBy(activity -> activity, Collectors.counting()));
+        Set<String> scopes = executions.keySet().stream()
+                .flatMap(activity -> withSubProcesses(activity).skip(1))
+                .collect(Collectors.toSet());
+        Set<String> occupied = new LinkedHashSet<>(executions.keySet());
+        occupied.addAll(failed.keySet());
+        occupied.addAll(overdue.keySet());
+
+        List<Progress.Tokens> tokens = new ArrayList<>();
+        for (String activity : occupied) {
+            boolean holdsTokens = !scopes.contains(activity) && !isListener(element(activity));
+            long all = holdsTokens ? executions.getOrDefault(activity, 0L) : 0;
+            long failures = failed.getOrDefault(activity, 0L);
+            // A task whose request has failed may also be overdue for its reply.
+            long late = overdue.getOrDefault(activity, 0L) - failures;
+            String shape = withSubProcesses(activity)
+                    .filter(drawing.elements()::containsKey)
+                    .findFirst()
+                    .orElse(null);
+            tokens.add(new Progress.Tokens(activity, shape, Progress.State.FAILED, failures));
+            tokens.add(new Progress.Tokens(activity, shape, Progress.State.OVERDUE, late));
+            tokens.add(
+                    new Progress.Tokens(activity, shape, Progress.State.WAITING, all - failures - Math.max(0, late)));
+        }
+        return tokens.stream().filter(each -> each.count() > 0).toList();
+    }
+
+    private static Map<String, Long> byActivity(List<ActivityCount> rows) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        rows.forEach(row -> counts.put(row.activity(), row.count()));
+        return counts;
+    }
+
+    /** Returns the id of an activity, followed by those of the sub-processes around it, innermost first. */
+    private Stream<String> withSubProcesses(String activity) {
+        return Stream.iterate(element(activity), Objects::nonNull, FlowElement::getSubProcess)
+                .map(FlowElement::getId);
+    }
+
+    private List<Progress.Call> calls() {
+        List<ProgressMapper.CallRow> calls = Lists.reverse(mapper.calls(activities, List.of(instance), MAX_CALLS));
+        Map<String, InstanceRow> called = instances(
+                session, calls.stream().map(ProgressMapper.CallRow::called).toList());
+        Map<String, String> names = Definitions.names(
+                session, called.values().stream().map(InstanceRow::definition).toList());
+        return calls.stream()
+                .flatMap(call -> Stream.ofNullable(called.get(call.called()))
+                        .map(row -> new Progress.Call(
+                                call.activity(), row.id(), names.getOrDefault(row.definition(), row.definition()))))
+                .toList();
+    }
+
+    private Map<String, String> names(Stream<String> mentioned) {
+        Map<String, @Nullable String> elements = new LinkedHashMap<>(drawing.elements());
+        mentioned
+                .map(this::element)
+                .filter(Objects::nonNull)
+                .forEach(element -> elements.put(element.getId(), element.getName()));
+        Map<String, String> names = new LinkedHashMap<>();
+        elements.forEach((id, name) -> {
+            if (name != null && !name.isBlank()) {
+                names.put(id, name);
+            }
+        });
+        return names;
+    }
+}

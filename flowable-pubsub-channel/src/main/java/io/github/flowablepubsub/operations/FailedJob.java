@@ -1,0 +1,37 @@
+package io.github.flowablepubsub.operations;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job of a process or case instance whose last attempt has failed, such as that of an asynchronous step or a timer.
+ *
+ * @param job id of the engine's job
+ * @param activity id of the activity or plan item; null if the job belongs to none
+ * @param activityName its name in the model; null if it has none
+ * @param nextAttempt when the job executor retries it; null unless the state is {@code FAILING}
+ * @param exception class name of the root cause; null if the job has no stack trace
+ * @param error the exception's message, which may quote the instance's data; null if it has none
+ */
+public record FailedJob(
+        String job,
+        State state,
+        String instance,
+        @Nullable String activity,
+        @Nullable String activityName,
+        @Nullable Instant nextAttempt,
+        @Nullable String exception,
+        @Nullable String error) {
+
+    /** What the engine does with a failed job next. */
+    public enum State {
+        /** The job is out of retries and needs an operator. */
+        DEAD_LETTERED,
+        /** The job executor will retry the job later. */
+        FAILING,
+        /** The job is due or running again. */
+        RETRYING,
+        /** The job can't run until its instance is activated. */
+        SUSPENDED
+    }
+}

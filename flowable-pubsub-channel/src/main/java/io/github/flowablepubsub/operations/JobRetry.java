@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.support.Texts;
+import java.util.Objects;
+import org.flowable.common.engine.api.FlowableObjectNotFoundException;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.job.service.JobServiceConfiguration;
+import org.flowable.job.service.impl.cmd.MoveDeadLetterJobToExecutableJobCmd;
+import org.flowable.job.service.impl.cmd.MoveTimerToExecutableJobCmd;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a failed job of a process or case instance executable. */
+final class JobRetry {
+    private static final Logger log = LoggerFactory.getLogger(JobRetry.class);
+
+    private static final ChannelId NO_CHANNEL = new ChannelId("", "");
+
+    private final InboxTransactions transactions;
+    private final InstanceQueries instances;
+
+    JobRetry(InboxTransactions transactions, InstanceQueries instances) {
+        this.transactions = transactions;
+        this.instances = instances;
+    }
+
+    boolean retry(String instance, String job, OperatorAction action) {
+        try {
+            return transactions.call(session -> retry(session, instance, job, action));
+        } catch (FlowableOptimisticLockingException | FlowableObjectNotFoundException e) {
+            log.debug("The job executor or another operator moved job {} first", job, e);
+            return false;
+        }
+    }
+
+    private boolean retry(InboxSession session, String instance, String job, OperatorAction action) {
+        FailedJob failed = instances.failedJob(session, instance, job);
+        if (failed == null || !makeExecutable(failed)) {
+            return false;
+        }
+        String activity = failed.activityName() == null ? failed.activity() : failed.activityName();
+        action.audit(
+                session,
+                ActionMapper.Subject.of(NO_CHANNEL, failed.instance()),
+                Objects.requireNonNullElse(activity, failed.job())
+                        + (failed.state() == FailedJob.State.FAILING ? " was failing" : " was dead-lettered"));
+        AfterCommit.run(() -> log.info(
+                "Job retried by {} (instance {}, job {})",
+                Texts.printable(action.actor()),
+                failed.instance(),
+                failed.job()));
+        return true;
+    }
+
+    private static boolean makeExecutable(FailedJob failed) {
+        AbstractEngineConfiguration engine = engineOf(failed.instance());
+        JobServiceConfiguration jobs = (JobServiceConfiguration) Objects.requireNonNull(
+                engine.getServiceConfigurations().get(EngineConfigurationConstants.KEY_JOB_SERVICE_CONFIG));
+        if (failed.state() == FailedJob.State.DEAD_LETTERED) {
+            int retries = Math.max(1, jobs.getAsyncExecutorNumberOfRetries());
+            engine.getCommandExecutor().execute(new MoveDeadLetterJobToExecutableJobCmd(failed.job(), retries, jobs));
+        } else if (failed.state() == FailedJob.State.FAILING) {
+            engine.getCommandExecutor().execute(new MoveTimerToExecutableJobCmd(failed.job(), jobs));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /** Returns the engine that runs an instance. Only its job executor has the handlers for the instance's jobs. */
+    private static AbstractEngineConfiguration engineOf(String instance) {
+        AbstractEngineConfiguration processes = CommandContextUtil.getProcessEngineConfiguration();
+        if (CommandContextUtil.getExecutionEntityManager().findById(instance) != null) {
+            return processes;
+        }
+        return processes
+                .getEngineConfigurations()
+                .getOrDefault(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG, processes);
+    }
+}

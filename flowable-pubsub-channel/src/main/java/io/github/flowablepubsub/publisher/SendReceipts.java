@@ -1,0 +1,69 @@
+package io.github.flowablepubsub.publisher;
+
+import io.github.flowablepubsub.store.SendReceipt;
+import java.util.List;
+import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.persistence.entity.ActivityInstanceEntity;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records Pub/Sub's confirmation with the send task that is running, in the task's transaction. A task with
+ * {@code sendSynchronously} needs no statement for that, because its rows are not inserted yet.
+ */
+final class SendReceipts {
+
+    /** The attribute of the command context that holds the execution whose send job is running. */
+    static final String SENDER = SendReceipts.class.getName();
+
+    private SendReceipts() {}
+
+    /** Does nothing if the event comes from a case, or from code that calls the event registry. */
+    static void confirmed(String channel, String event) {
+        CommandContext command = Context.getCommandContext();
+        ActivityInstanceEntity task = command == null ? null : runningTask(command, channel, event);
+        if (task == null) {
+            return;
+        }
+        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration(command);
+        String channels = SendReceipt.parse(task.getAssignee())
+                .map(earlier -> earlier.channels() + "," + channel)
+                .orElse(channel);
+        task.setAssignee(new SendReceipt(engine.getClock().getCurrentTime().toInstant(), channels).text());
+        engine.getHistoryManager().updateHistoricActivityInstance(task);
+    }
+
+    private static @Nullable ActivityInstanceEntity runningTask(CommandContext command, String channel, String event) {
+        if (command.getAttribute(SENDER) instanceof ExecutionEntity sender) {
+            return CommandContextUtil.getActivityInstanceEntityManager(command).findUnfinishedActivityInstance(sender);
+        }
+        // Flowable does not say who sends. Without a job, it is a task that this command has begun and not confirmed.
+        List<ActivityInstanceEntity> begun =
+                command.getSession(EntityCache.class).findInCache(ActivityInstanceEntity.class).stream()
+                        .filter(task -> task.isInserted() && task.getEndTime() == null)
+                        .filter(task -> sendsSynchronously(task, event) && !isConfirmedBy(task, channel))
+                        .toList();
+        return begun.size() == 1 ? begun.get(0) : null;
+    }
+
+    private static boolean sendsSynchronously(ActivityInstanceEntity task, String event) {
+        return SendReceipt.ACTIVITY_TYPE.equals(task.getActivityType())
+                && ProcessDefinitionUtil.getProcess(task.getProcessDefinitionId())
+                                .getFlowElement(task.getActivityId(), true)
+                        instanceof SendEventServiceTask model
+                && model.isSendSynchronously()
+                && event.equals(model.getEventType());
+    }
+
+    private static boolean isConfirmedBy(ActivityInstanceEntity task, String channel) {
+        return SendReceipt.parse(task.getAssignee())
+                .filter(receipt -> List.of(receipt.channels().split(",", -1)).contains(channel))
+                .isPresent();
+    }
+}

@@ -1,0 +1,101 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
+<mapper namespace="io.github.flowablepubsub.store.ProgressMapper">
+
+    <sql id="instances"><foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
+
+    <select id="definitionNames" resultType="io.github.flowablepubsub.store.ProgressMapper$DefinitionName" flushCache="true">
+        select ID_, coalesce(nullif(NAME_, ''), KEY_) LABEL_ from ${prefix}ACT_RE_PROCDEF
+        where ID_ in <foreach collection="definitions" item="v" open="(" separator="," close=")">#{v}</foreach>
+        <if test="cases">
+            union all select ID_, coalesce(nullif(NAME_, ''), KEY_) from ${prefix}ACT_CMMN_CASEDEF
+            where ID_ in <foreach collection="definitions" item="v" open="(" separator="," close=")">#{v}</foreach>
+        </if>
+    </select>
+
+    <!-- Sorting by an expression keeps the planner from walking the index on START_TIME_ in search of one instance. -->
+    <sql id="latestFirst">order by coalesce(START_TIME_, END_TIME_) desc, TRANSACTION_ORDER_ desc limit #{limit}</sql>
+
+    <select id="sendRuns" resultType="io.github.flowablepubsub.store.ProgressMapper$SendRun" flushCache="true">
+        select PROC_DEF_ID_, ACT_ID_, EXECUTION_ID_, START_TIME_, END_TIME_, ASSIGNEE_,
+            case when DELETE_REASON_ is null and exists (
+                select 1 from ${prefix}${table} f
+                where f.PROC_INST_ID_ = #{instance} and f.EXECUTION_ID_ = a.EXECUTION_ID_ and f.ACT_TYPE_ = 'sequenceFlow'
+                    and coalesce(f.START_TIME_, f.END_TIME_) >= a.END_TIME_) then END_TIME_ end COMPLETED_
+        from ${prefix}${table} a where PROC_INST_ID_ = #{instance} and ACT_TYPE_ = 'sendEventServiceTask'
+        <include refid="latestFirst"/>
+    </select>
+
+    <select id="visited" resultType="string" flushCache="true">
+        select ACT_ID_ from ${prefix}${table} where PROC_INST_ID_ = #{instance}
+        group by ACT_ID_ order by min(START_TIME_), min(TRANSACTION_ORDER_)
+    </select>
+
+    <select id="calls" resultType="io.github.flowablepubsub.store.ProgressMapper$CallRow" flushCache="true">
+        select ACT_ID_, CALL_PROC_INST_ID_ from ${prefix}${table}
+        where PROC_INST_ID_ in <include refid="instances"/> and CALL_PROC_INST_ID_ is not null
+        <include refid="latestFirst"/>
+    </select>
+
+    <select id="callers" resultType="io.github.flowablepubsub.store.ProgressMapper$CallerRow" flushCache="true">
+        select e.ID_, s.PROC_INST_ID_ from ${prefix}ACT_RU_EXECUTION e join ${prefix}ACT_RU_EXECUTION s on s.ID_ = e.SUPER_EXEC_
+        where e.ID_ in <include refid="instances"/>
+        <if test="history">
+            union select ID_, SUPER_PROCESS_INSTANCE_ID_ from ${prefix}ACT_HI_PROCINST
+            where ID_ in <include refid="instances"/> and SUPER_PROCESS_INSTANCE_ID_ is not null
+        </if>
+    </select>
+
+    <select id="executions" resultType="io.github.flowablepubsub.store.ProgressMapper$ActivityCount" flushCache="true">
+        select ACT_ID_, count(*) EXECUTIONS_ from ${prefix}ACT_RU_EXECUTION
+        where PROC_INST_ID_ = #{instance} and ACT_ID_ is not null and IS_MI_ROOT_ is not true and IS_EVENT_SCOPE_ is not true
+        group by ACT_ID_ order by min(START_TIME_), ACT_ID_
+    </select>
+
+    <sql id="jobTable">
+        select ID_, '${state}' STATE_, PROCESS_INSTANCE_ID_, SCOPE_ID_, ELEMENT_ID_, ELEMENT_NAME_, CREATE_TIME_, DUEDATE_,
+            EXCEPTION_MSG_, EXCEPTION_STACK_ID_
+        from ${prefix}${jobs} where <include refid="${owner}"/>
+    </sql>
+
+    <!-- An exception without a message leaves only a stack trace. -->
+    <sql id="hasFailed">and (EXCEPTION_MSG_ is not null or EXCEPTION_STACK_ID_ is not null)</sql>
+
+    <sql id="failedJobTables">
+        (
+            <include refid="jobTable"><property name="jobs" value="ACT_RU_DEADLETTER_JOB"/><property name="state" value="DEAD_LETTERED"/></include>
+            union all <include refid="jobTable"><property name="jobs" value="ACT_RU_TIMER_JOB"/><property name="state" value="FAILING"/></include>
+                <include refid="hasFailed"/>
+            union all <include refid="jobTable"><property name="jobs" value="ACT_RU_JOB"/><property name="state" value="RETRYING"/></include>
+                <include refid="hasFailed"/>
+            union all <include refid="jobTable"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/><property name="state" value="SUSPENDED"/></include>
+                <include refid="hasFailed"/>) j
+    </sql>
+
+    <sql id="ofInstance">PROCESS_INSTANCE_ID_ = #{instance}</sql>
+
+    <select id="failedJobCounts" resultType="io.github.flowablepubsub.store.ProgressMapper$ActivityCount" flushCache="true">
+        select ELEMENT_ID_, count(*) JOBS_ from <include refid="failedJobTables"><property name="owner" value="ofInstance"/></include>
+        where ELEMENT_ID_ is not null group by ELEMENT_ID_
+    </select>
+
+    <sql id="ofInstances">
+        (PROCESS_INSTANCE_ID_ in <include refid="instances"/> <if test="cases">or SCOPE_ID_ in <include refid="instances"/></if>)
+        <if test="job != null">and ID_ = #{job}</if>
+    </sql>
+
+    <!-- The engine leaves a dead-letter job in its table when it suspends the instance. -->
+    <select id="failedJobs" resultType="io.github.flowablepubsub.store.ProgressMapper$FailedJobRow" flushCache="true">
+        select j.ID_, case when e.SUSPENSION_STATE_ = 2 then 'SUSPENDED' else j.STATE_ end JOB_STATE_,
+            coalesce(j.PROCESS_INSTANCE_ID_, j.SCOPE_ID_) INSTANCE_, j.ELEMENT_ID_, j.ELEMENT_NAME_, j.DUEDATE_,
+            j.EXCEPTION_MSG_, j.EXCEPTION_STACK_ID_
+        from <include refid="failedJobTables"><property name="owner" value="ofInstances"/></include>
+        left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_
+        order by j.STATE_, j.CREATE_TIME_, j.ID_ limit #{limit}
+    </select>
+
+    <select id="stackTraces" resultType="io.github.flowablepubsub.store.ProgressMapper$StackTrace" flushCache="true">
+        select ID_, BYTES_ from ${prefix}ACT_GE_BYTEARRAY
+        where ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+</mapper>

@@ -1,0 +1,341 @@
+package io.github.flowablepubsub.instances;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.Progress;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.core.ConditionFactory;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The sends, called instances, failed jobs and tokens of one order, on each database. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class TimelineContract {
+    static final String SYNCHRONOUS = "<flowable:sendSynchronously>true</flowable:sendSynchronously>";
+    private static final String AWAITS_REPLY = "flowable:triggerable='true'";
+
+    /** The orders for which the bean {@code billing} fails. */
+    private final Set<String> unbillable = ConcurrentHashMap.newKeySet();
+
+    Lab lab;
+    PubSubInboxService inbox;
+    private RuntimeService runtime;
+
+    abstract TestDatabase kind();
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(30));
+    }
+
+    @BeforeAll
+    void start() {
+        JavaDelegate billing = execution -> {
+            if (unbillable.contains(execution.getVariable("auftragId", String.class))) {
+                throw new IllegalStateException("Billing is unavailable", new ArithmeticException());
+            }
+        };
+        lab = Lab.start(kind().createHostile(), Map.of("billing", billing));
+        inbox = lab.node.pubsub.inbox();
+        runtime = lab.node.engine.getRuntimeService();
+        lab.node.deployEvents(Map.of("request.event", Models.event("request")));
+        lab.channel("completions", "{\"expectWithin\": \"PT1H\"}");
+        lab.server.createTopic("out");
+        lab.server.createTopic("copy");
+        List.of("out", "copy", "late", "never").forEach(this::outbound);
+    }
+
+    @AfterAll
+    void stop() {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    private void outbound(String key) {
+        lab.node.deployEvents(Map.of(
+                key + ".channel",
+                "{\"key\": \"%1$s\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"%1$s\"}"
+                        .formatted(key)));
+    }
+
+    static String send(String id, String channel, String attributes, String extensions) {
+        return """
+                <serviceTask id="%s" name="Ask the carrier" flowable:type="send-event" %s><extensionElements>
+                  <flowable:eventType>request</flowable:eventType><flowable:channelKey>%s</flowable:channelKey>
+                  <flowable:eventInParameter source="${auftragId}" target="auftragId"/>
+                  <flowable:failedJobRetryTimeCycle>R2/PT1H</flowable:failedJobRetryTimeCycle>%s
+                </extensionElements></serviceTask>
+                """
+                .formatted(id, attributes, channel, extensions);
+    }
+
+    private static String call(String id, String process) {
+        return "<callActivity id=\"%s\" calledElement='%s' flowable:inheritVariables='true'></callActivity>"
+                .formatted(id, process);
+    }
+
+    private static String repeated(String activity, boolean sequential, int times) {
+        String loop =
+                "<multiInstanceLoopCharacteristics isSequential='%s'><loopCardinality>%d</loopCardinality></multiInstanceLoopCharacteristics>";
+        return new StringBuilder(activity)
+                .insert(activity.lastIndexOf("</"), loop.formatted(sequential, times))
+                .toString();
+    }
+
+    private String calledBy(String instance) {
+        return runtime.createProcessInstanceQuery()
+                .superProcessInstanceId(instance)
+                .singleResult()
+                .getId();
+    }
+
+    <T> List<T> entries(String search, Class<T> type) {
+        return inbox.search(search).entries().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    private Sends.Send failedSend(String instance) {
+        return soon().until(
+                        () -> inbox.search(instance).unsent(),
+                        unsent -> unsent.size() == 1 && unsent.get(0).state() != Sends.State.PENDING)
+                .get(0);
+    }
+
+    @Test
+    void aFailedSendOfACancelledOrderIsNotSent() {
+        lab.node.deployProcess(Models.chain("shipping", send("ask", "never", AWAITS_REPLY, "")));
+        lab.node.deployProcess(Models.process(
+                "cancellable",
+                call("warten", "shipping"),
+                "<boundaryEvent id='cancel' attachedToRef='warten'>" + Models.eventOf("auftragAbgeschlossen")
+                        + "</boundaryEvent>" + Models.flow("cancel", "end")));
+        String shipping = calledBy(lab.startOrder("cancellable", "c-1"));
+        failedSend(shipping);
+        lab.inbox.messageInState(lab.publish("completions", Models.completion("c-1", 1)), "DONE");
+
+        assertThat(entries(shipping, Timeline.Sent.class)).isEmpty();
+        assertThat(entries("c-1", Timeline.Unconfirmed.class))
+                .extracting(Timeline.Unconfirmed::instance)
+                .containsExactly(shipping);
+    }
+
+    @Test
+    void aRetriedSendHasTheTimeOfItsConfirmation_alsoAfterItsInstanceHasEnded() {
+        lab.node.deployProcess(Models.chain("retried", send("ask", "late", AWAITS_REPLY, "")));
+        String instance = lab.startOrder("retried", "r-1");
+        Sends.Send failed = failedSend(instance);
+        assertThat(failed.activityName()).isEqualTo("Ask the carrier");
+        assertThat(inbox.search(instance).entries()).hasOnlyElementsOfType(Timeline.Started.class);
+        assertThat(inbox.search(instance).failedJobs())
+                .as("a send is listed once")
+                .isEmpty();
+
+        lab.server.createTopic("late");
+        Instant retried = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        inbox.retrySend(failed.job(), "erika", null);
+        soon().until(() -> inbox.search(instance).unsent().isEmpty());
+        List<Timeline.Sent> sent = entries(instance, Timeline.Sent.class);
+        assertThat(sent).singleElement().satisfies(each -> assertThat(each.at()).isBetween(retried, Instant.now()));
+
+        runtime.deleteProcessInstance(instance, "cancelled");
+        assertThat(entries(instance, Timeline.Sent.class)).isEqualTo(sent);
+    }
+
+    @Test
+    void aSkippedTaskHasSentNothing() {
+        lab.node.deployProcess(Models.chain("skipped", send("ask", "out", "flowable:skipExpression='${true}'", "")));
+        String instance = runtime.startProcessInstanceByKey(
+                        "skipped", Map.of("_FLOWABLE_SKIP_EXPRESSION_ENABLED", true))
+                .getId();
+        assertThat(entries(instance, Timeline.Sent.class)).isEmpty();
+    }
+
+    @Test
+    void eachKindOfSendNamesTheChannelsThatConfirmedIt() {
+        lab.node.deployProcess(Models.chain(
+                "kinds",
+                send("inTransaction", "out,copy", "", SYNCHRONOUS),
+                send("byExpression", "${'co'.concat('py')}", "", ""),
+                repeated(send("several", "out", "", ""), true, 2),
+                Models.userTask("done")));
+        String instance = lab.startOrder("kinds", "k-1");
+        soon().until(() -> lab.tasks(instance) == 1);
+        assertThat(entries(instance, Timeline.Sent.class))
+                .extracting(sent -> sent.activity() + " " + sent.channel())
+                .containsExactly("inTransaction out,copy", "byExpression copy", "several out", "several out");
+        assertThat(entries(instance, Timeline.Unconfirmed.class)).isEmpty();
+    }
+
+    @Test
+    void anEarlierReleaseHasSentOnlyWhatItsTokenProves() {
+        lab.node.deployProcess(
+                Models.chain("earlier", send("tell", "out", "", ""), send("ask", "out", AWAITS_REPLY, "")));
+        String instance = lab.startOrder("earlier", "e-1");
+        soon().until(() -> entries(instance, Timeline.Sent.class).size() == 2);
+        lab.inbox.sql("update ACT_RU_ACTINST set ASSIGNEE_ = null where PROC_INST_ID_ = '" + instance + "'");
+
+        assertThat(entries(instance, Timeline.Sent.class))
+                .extracting(Timeline.Sent::activity)
+                .containsExactly("tell");
+        assertThat(entries(instance, Timeline.Unconfirmed.class))
+                .extracting(Timeline.Unconfirmed::activity)
+                .containsExactly("ask");
+    }
+
+    @Test
+    void anOrderIncludesTheInstancesThatItCalled_andACalledOneItsCallers() {
+        lab.node.deployProcess(Models.chain("check"));
+        lab.node.deployProcess(Models.chain("pack", call("check", "check"), Models.userTask("pack1")));
+        lab.node.deployProcess(
+                Models.chain("fulfil", call("pack", "pack")).replace("<process ", "<process name='Order fulfilment' "));
+        String order = runtime.startProcessInstanceByKey("fulfil", "Order 12").getId();
+        String pack = calledBy(order);
+
+        assertThat(inbox.search("Order 12").instances())
+                .extracting(Timeline.Instance::name, Timeline.Instance::caller, each -> each.ended() != null)
+                .containsExactlyInAnyOrder(
+                        tuple("Order fulfilment", null, false),
+                        tuple("pack", order, false),
+                        tuple("check", pack, true));
+        String check = entries(order, Timeline.Ended.class).get(0).instance();
+        assertThat(inbox.search(check).instances())
+                .extracting(Timeline.Instance::id)
+                .containsExactlyInAnyOrder(check, pack, order);
+        assertThat(inbox.progress(pack).orElseThrow().calls())
+                .containsExactly(new Progress.Call("check", check, "check"));
+    }
+
+    @Test
+    void aCallerOfManyOrdersDoesNotBringInTheOthers() {
+        lab.node.deployProcess(Models.chain("item", Models.userTask("pick")));
+        lab.node.deployProcess(Models.chain("batch", repeated(call("items", "item"), false, 3)));
+        String batch = runtime.startProcessInstanceByKey("batch").getId();
+        Progress progress = inbox.progress(batch).orElseThrow();
+        assertThat(progress.tokens()).containsExactly(new Progress.Tokens("items", null, Progress.State.WAITING, 3));
+        assertThat(progress.calls()).hasSize(3);
+        String item = progress.calls().get(0).instance();
+        assertThat(inbox.search(item).instances())
+                .extracting(Timeline.Instance::id)
+                .containsExactly(item, batch);
+    }
+
+    private FailedJob failedJob(String instance, FailedJob.State state) {
+        return soon().until(
+                        () -> inbox.search(instance).failedJobs(),
+                        jobs -> jobs.size() == 1 && jobs.get(0).state() == state)
+                .get(0);
+    }
+
+    @Test
+    void aFailedJobIsListedWithItsError_andRetriedOnlyForItsOwnInstance() {
+        lab.node.deployProcess(Models.chain(
+                "billed",
+                """
+                <serviceTask id="bill" name="Bill it" flowable:async="true" flowable:delegateExpression="${billing}">
+                  <extensionElements><flowable:failedJobRetryTimeCycle>R2/PT1H</flowable:failedJobRetryTimeCycle></extensionElements>
+                </serviceTask>
+                """,
+                Models.userTask("archive")));
+        unbillable.add("b-1");
+        String instance = lab.startOrder("billed", "b-1");
+        String other = lab.startOrder("billed", "b-2");
+        FailedJob failing = failedJob(instance, FailedJob.State.FAILING);
+        assertThat(failing)
+                .extracting(FailedJob::activityName, FailedJob::error, FailedJob::exception)
+                .containsExactly("Bill it", "Billing is unavailable", "java.lang.ArithmeticException");
+        assertThat(failing.nextAttempt()).isAfter(Instant.now().plus(Duration.ofMinutes(50)));
+        assertThat(inbox.progress(instance).orElseThrow().tokens())
+                .containsExactly(new Progress.Tokens("bill", null, Progress.State.FAILED, 1));
+        assertThat(inbox.search(other).failedJobs()).isEmpty();
+        assertThat(inbox.retryJob(other, failing.job(), "kermit", null)).isFalse();
+        assertThat(inbox.retryJob("\0😀", "\0😀", "kermit", null)).isFalse();
+
+        assertThat(inbox.retryJob(instance, failing.job(), "erika", null)).isTrue();
+        FailedJob dead = failedJob(instance, FailedJob.State.DEAD_LETTERED);
+        runtime.suspendProcessInstanceById(instance);
+        failedJob(instance, FailedJob.State.SUSPENDED);
+        assertThat(inbox.retryJob(instance, dead.job(), "kermit", null)).isFalse();
+        runtime.activateProcessInstanceById(instance);
+
+        unbillable.remove("b-1");
+        assertThat(inbox.retryJob(instance, dead.job(), "erika", "fixed")).isTrue();
+        soon().until(() -> lab.tasks(instance) == 1);
+        assertThat(inbox.retryJob(instance, dead.job(), "kermit", null)).isFalse();
+        assertThat(entries(instance, Timeline.Action.class))
+                .map(Timeline.Action::audit)
+                .map(entry -> entry.action() + " " + entry.actor() + " " + entry.why() + ": " + entry.detail())
+                .containsExactly(
+                        "RETRY_JOB erika null: Bill it was failing",
+                        "RETRY_JOB erika fixed: Bill it was dead-lettered");
+    }
+
+    @Test
+    void aPendingTimerIsNeitherATokenNorAJobToRetry() {
+        lab.node.deployProcess(Models.process(
+                "timed",
+                Models.catchEvent("warten")
+                        .replace("id=\"warten\"", "id='warten' name='Completed'")
+                        .replace("intermediateCatchEvent", "receiveTask"),
+                "<boundaryEvent id='timeout' attachedToRef='warten'><timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></boundaryEvent>"
+                        + Models.flow("timeout", "end")));
+        String instance = lab.startOrder("timed", "t-1");
+        lab.inbox.sql("update ACT_RU_EVENT_SUBSCR set CREATED_ = '2020-01-01 00:00:00' where PROC_INST_ID_ = '"
+                + instance + "'");
+        assertThat(inbox.progress(instance).orElseThrow())
+                .isEqualTo(new Progress(
+                        null,
+                        Map.of("warten", "Completed"),
+                        List.of("start"),
+                        List.of(),
+                        List.of(new Progress.Tokens("warten", null, Progress.State.OVERDUE, 1)),
+                        List.of()));
+        var jobs = lab.node.engine.getManagementService();
+        String timer = jobs.createTimerJobQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId();
+        assertThat(inbox.retryJob(instance, timer, "erika", null)).isFalse();
+
+        jobs.moveTimerToExecutableJob(timer);
+        soon().untilAsserted(
+                        () -> assertThat(inbox.progress(instance).orElseThrow().path())
+                                .containsExactlyInAnyOrder("start", "timeout", "end"));
+        assertThat(inbox.progress(instance).orElseThrow().tokens()).isEmpty();
+        assertThat(inbox.progress("\0😀")).isEmpty();
+    }
+
+    @Test
+    void anOrderOutlivesItsDefinition() {
+        lab.node.deployProcess(Models.chain("removed", send("tell", "out", "", SYNCHRONOUS)));
+        String instance = lab.startOrder("removed", "d-1");
+        var repository = lab.node.engine.getRepositoryService();
+        repository.deleteDeployment(repository
+                .createProcessDefinitionQuery()
+                .processDefinitionKey("removed")
+                .singleResult()
+                .getDeploymentId());
+        assertThat(entries(instance, Timeline.Ended.class)).hasSize(1);
+        assertThat(inbox.progress(instance)).isEmpty();
+    }
+}
