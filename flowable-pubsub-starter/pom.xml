@@ -13,6 +13,8 @@
   <properties>
     <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
     <groups>any() | none()</groups>
+    <!-- When you update it, also update META-INF/THIRD-PARTY.txt. -->
+    <bpmn-visualization.version>0.46.0</bpmn-visualization.version>
   </properties>
 
   <dependencies>
@@ -230,6 +232,34 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- The console's diagram library. As a dependency it would bring a tree of WebJars, which Spring Boot serves under /webjars. -->
+          <execution>
+            <id>diagram-library</id>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <phase>generate-resources</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>bpmn-visualization</artifactId>
+                  <version>${bpmn-visualization.version}</version>
+                  <includes>**/bpmn-visualization.min.js,**/LICENSE,**/NOTICE</includes>
+                  <outputDirectory>${project.build.outputDirectory}/io/github/flowablepubsub/starter/console/bpmn-visualization</outputDirectory>
+                  <overWrite>true</overWrite>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

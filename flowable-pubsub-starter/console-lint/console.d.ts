@@ -5,7 +5,7 @@ type Attributes = Record<string, string | number | boolean | null | undefined | 
 type Filter = Record<string, string | undefined>;
 type Question = { title: string; content: Content; button: HTMLButtonElement; needsReason?: boolean };
 
-type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; csrf?: { header: string; token: string } };
+type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; mayRetryJobs: boolean; csrf?: { header: string; token: string } };
 type Result = { result: string; state?: string; why?: string };
 
 type ChannelKey = { channel: string; channelTenant?: string };
@@ -40,23 +40,70 @@ type Wait = Receiver & { instance: string; since: string; event: string; optiona
 type Waits = { byChannel: Record<string, number>; instances: Wait[] };
 type Send = {
   job: string; state: "PENDING" | "FAILING" | "DEAD_LETTERED"; channel: string; event: string;
-  instance: string; businessKey?: string; activity: string; since?: string; nextAttempt?: string; error?: string;
+  instance: string; businessKey?: string; activity: string; activityName?: string; since?: string; nextAttempt?: string; error?: string;
 };
 type Sends = { channels: { channel: string; pending: number; failing: number; deadLettered: number }[]; unsent: Send[] };
 
 type AuditEntry = ChannelKey & {
   at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
 };
-type Instance = { id: string; businessKey?: string; ended?: string };
+type Instance = {
+  id: string; name: string; businessKey?: string; correlationKey?: string; caller?: string; started?: string; ended?: string;
+  activityNames: Record<string, string>;
+};
+type FailedJob = {
+  job: string; state: "DEAD_LETTERED" | "FAILING" | "RETRYING" | "SUSPENDED"; instance: string; activity?: string; activityName?: string;
+  nextAttempt?: string; exception?: string; error?: string;
+};
 type Entry = { at: string } & (
   | { kind: "STARTED" | "ENDED"; instance: string }
   | { kind: "RECEIVED"; row: number; channel: string; event?: string; state: string; reason?: string }
   | { kind: "DELIVERED"; event?: string; instance: string; activity?: string }
-  | { kind: "SENT"; channel: string; event: string }
+  | { kind: "SENT"; channel: string; event: string; instance: string; activity: string }
+  | { kind: "UNCONFIRMED"; event: string; instance: string; activity: string }
   | { kind: "ACTION"; audit: AuditEntry }
 );
-type Timeline = { entries: Entry[]; instances: Instance[]; waiting: Wait[]; unsent: Send[]; suggestions: string[]; complete: boolean };
+type Timeline = {
+  entries: Entry[]; instances: Instance[]; waiting: Wait[]; unsent: Send[]; failedJobs: FailedJob[]; suggestions: string[]; complete: boolean;
+};
+type Order = {
+  key?: string;
+  keyOf(instance: string): string | undefined;
+  callerOf(instance: string): Instance | undefined;
+  link(instance: string): Content;
+  activity(instance: string, activity: string): string;
+};
 
-type Point = { x: number; y: number };
-type Shape = Point & { id: string; name?: string; kind: string; width: number; height: number; tokens: number };
-type Diagram = { name: string; shapes: Shape[]; flows: Point[][] };
+type Token = { activity: string; shape?: string; state: "WAITING" | "OVERDUE" | "FAILED"; count: number };
+type Progress = {
+  bpmn?: string; names: Record<string, string>; path: string[]; flows: string[]; tokens: Token[];
+  calls: { activity: string; instance: string; process: string }[];
+};
+
+// The parts of bpmn-visualization and its mxGraph that the console uses.
+type Box = { x: number; y: number; width: number; height: number };
+type Cell = { id: string; vertex: boolean; geometry: Box };
+type CellStyle = { shape?: string; rounded?: boolean; labelWidth?: number };
+type Graph = {
+  view: {
+    scale: number; translate: { x: number; y: number };
+    scaleAndTranslate(scale: number, x: number, y: number): void;
+    getState(cell?: Cell): { getCenterX(): number; getCenterY(): number } | undefined;
+  };
+  getModel(): { getCell(id: string): Cell | undefined };
+  getStylesheet(): { getDefaultVertexStyle(): CellStyle; getDefaultEdgeStyle(): CellStyle };
+  getCellStyle(cell: Cell): CellStyle;
+  getGraphBounds(): Box;
+  getLabel(cell: Cell): string;
+  setHtmlLabels(enabled: boolean): void;
+  batchUpdate(update: () => void): void;
+  refresh(): void;
+  destroy(): void;
+};
+type BpmnLibrary = {
+  BpmnVisualization: new (options: { container: HTMLElement }) => {
+    graph: Graph;
+    bpmnElementsRegistry: { addCssClasses(ids: string[], name: string): void; addOverlays(id: string, overlay: object): void };
+    load(xml: string): void;
+  };
+};

@@ -288,10 +288,10 @@ class ConsoleTest {
     void aMessageThatNeverComesIsFound_withItsDiagram() throws IOException {
         search("  A-30 ");
         browser.textWith("A-3001.*Overdue.*Warten auf.*Sent auftragUebergeben");
-        assertThat(browser.run("return document.querySelector('svg .active title').textContent"))
-                .isEqualTo("Warten auf Abschluss: 1 token");
+        assertThat(browser.run("return document.querySelector('.canvas').ariaLabel"))
+                .asString()
+                .endsWith("Warten auf Abschluss: 1 overdue");
         isAccessible();
-        browser.picture("console-order", 600);
         healthWarns("overdue instances of channel auftragRueckmeldungen");
         browser.click(By.linkText("Waiting instances"));
         browser.textWith("Longest-waiting.*A-3001");
@@ -381,8 +381,9 @@ class ConsoleTest {
         healthWarns("1 dead-lettered sends");
         search("X-1");
         browser.textWith("Dead-lettered.*exports.*Timeline");
-        assertThat(browser.run("return document.querySelector('svg .active title').textContent"))
-                .isEqualTo(IMAGE + ": 1 token");
+        assertThat(browser.run("return document.querySelector('.canvas').ariaLabel"))
+                .asString()
+                .endsWith(IMAGE + ": 1 failed");
         assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
                 .isNull();
 

@@ -63,7 +63,7 @@ public class InboxEndpoint {
         this.messages = new MessageResource(service, views);
         this.bulk = new BulkResource(service, new DiscardCursors());
         this.channels = new ChannelResource(service, plugin);
-        this.orders = new InstanceResource(service);
+        this.orders = new InstanceResource(service, showPayload);
         this.session = new SessionResource(access, showPayload);
     }
 
@@ -160,11 +160,12 @@ public class InboxEndpoint {
         String route = resource + "/" + view;
         return Responses.ok(
                 switch (route) {
-                    case "orders/search" -> service.search(given(q));
-                    case "messages/timeline" -> service.timeline(InboxParameters.id(given(q)));
+                    case "orders/search" -> orders.shown(service.search(given(q)));
+                    case "messages/timeline" -> orders.shown(service.timeline(InboxParameters.id(given(q))));
                     case "instances/waiting" -> service.waiting(most);
                     case "instances/overdue" -> service.overdue(most);
                     case "instances/diagram" -> orders.diagram(given(q));
+                    case "instances/progress" -> orders.progress(given(q));
                     case "sends/unsent" -> service.sends(most);
                     case "audit/entries" -> orders.audit(before, most);
                     default ->
@@ -176,17 +177,19 @@ public class InboxEndpoint {
                                         "instances/waiting",
                                         "instances/overdue",
                                         "instances/diagram",
+                                        "instances/progress",
                                         "sends/unsent",
                                         "audit/entries"));
                 });
     }
 
     /**
-     * Edits a message, pauses or resumes a channel, or retries a send.
+     * Edits a message, pauses or resumes a channel, or retries a send or a job.
      *
      * @param key the id of the row, the key of the channel, or the id of the job
      * @param attributes a JSON object, as a string
      * @param nextAttempt of the message as it was seen; every retry and edit changes it
+     * @param instance id of the instance to which the job belongs
      */
     @WriteOperation
     public WebEndpointResponse<Object> changeItem(
@@ -201,7 +204,8 @@ public class InboxEndpoint {
             @Nullable String payload,
             @Nullable Boolean payloadIsBase64,
             @Nullable String attributes,
-            @Nullable String nextAttempt) {
+            @Nullable String nextAttempt,
+            @Nullable String instance) {
         if (!resource.equals("sends") && !access.hasWriteRole(login)) {
             return InboxAccess.needs("write-roles");
         }
@@ -220,6 +224,7 @@ public class InboxEndpoint {
             case "channels/*/pause" -> channels.pause(new ChannelId(key, given(channelTenant)), scope, who, given(why));
             case "channels/*/resume" -> channels.resume(new ChannelId(key, given(channelTenant)), who, why);
             case "sends/*/retry" -> orders.retrySend(key, who, why);
+            case "jobs/*/retry" -> orders.retryJob(given(instance), key, who, why);
             default ->
                 throw InboxParameters.unknown(
                         route,
@@ -228,7 +233,8 @@ public class InboxEndpoint {
                                 "messages/*/edit",
                                 "channels/*/pause",
                                 "channels/*/resume",
-                                "sends/*/retry"));
+                                "sends/*/retry",
+                                "jobs/*/retry"));
         };
     }
 

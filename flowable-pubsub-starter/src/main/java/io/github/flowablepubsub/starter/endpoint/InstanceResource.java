@@ -2,21 +2,67 @@ package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.operations.Diagram;
+import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.Timeline;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Serves the endpoint's diagrams, audit trail and retries of sends. */
-record InstanceResource(PubSubInboxService service) {
+/**
+ * Serves the endpoint's timelines, diagrams, audit trail, and retries of sends and jobs.
+ *
+ * @param showPayload whether errors that may quote bodies are shown
+ */
+record InstanceResource(PubSubInboxService service, boolean showPayload) {
 
     record DiagramResponse(@Nullable Diagram diagram) {}
+
+    record ProgressResponse(@Nullable Progress progress) {}
 
     record AuditPage(List<AuditEntry> entries, @Nullable Long next) {}
 
     DiagramResponse diagram(String instance) {
         return new DiagramResponse(service.diagram(instance).orElse(null));
+    }
+
+    ProgressResponse progress(String instance) {
+        return new ProgressResponse(service.progress(instance).orElse(null));
+    }
+
+    /** Returns what may be shown of a timeline. A step's error may quote a body, whether or not the step runs in a job. */
+    Timeline shown(Timeline timeline) {
+        if (showPayload) {
+            return timeline;
+        }
+        return new Timeline(
+                timeline.entries(),
+                timeline.instances(),
+                timeline.waiting(),
+                timeline.unsent(),
+                timeline.suggestions(),
+                timeline.complete(),
+                timeline.failedJobs().stream()
+                        .map(InstanceResource::withoutPayload)
+                        .toList());
+    }
+
+    private static FailedJob withoutPayload(FailedJob job) {
+        String error = job.error() == null
+                ? null
+                : "The error's text may quote a message. Set flowable.pubsub.admin.show-payload to see it, or look up job "
+                        + job.job() + " in Flowable.";
+        return new FailedJob(
+                job.job(),
+                job.state(),
+                job.instance(),
+                job.activity(),
+                job.activityName(),
+                job.nextAttempt(),
+                job.exception(),
+                error);
     }
 
     AuditPage audit(@Nullable Long before, int limit) {
@@ -30,5 +76,17 @@ record InstanceResource(PubSubInboxService service) {
             return Responses.done();
         }
         return Responses.refused("This job is not a failed send; it may have been retried already");
+    }
+
+    WebEndpointResponse<Object> retryJob(String instance, String job, String actor, @Nullable String why) {
+        if (instance.isBlank()) {
+            throw new IllegalArgumentException(
+                    "The instance is missing: give the id of the instance that has this job");
+        }
+        if (service.retryJob(instance, job, actor, why)) {
+            return Responses.done();
+        }
+        return Responses.refused(
+                "This instance has no such failed job; it may have been retried already, or be suspended");
     }
 }

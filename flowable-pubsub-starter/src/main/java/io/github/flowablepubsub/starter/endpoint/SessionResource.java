@@ -12,13 +12,19 @@ import org.springframework.web.context.request.RequestContextHolder;
 record SessionResource(InboxAccess access, boolean showPayload) {
     private static final String CSRF_TOKEN = "org.springframework.security.web.csrf.CsrfToken";
 
-    record Session(@Nullable String user, boolean mayWrite, boolean mayPause, boolean mayEdit, @Nullable Csrf csrf) {}
+    record Session(
+            @Nullable String user,
+            boolean mayWrite,
+            boolean mayPause,
+            boolean mayEdit,
+            boolean mayRetryJobs,
+            @Nullable Csrf csrf) {}
 
     record Csrf(String header, String token) {}
 
     Session of(SecurityContext login) {
         boolean hasRole = access.hasWriteRole(login);
-        return new Session(user(login), access.mayWrite(login), hasRole, hasRole && showPayload, csrf());
+        return new Session(user(login), access.mayWrite(login), hasRole, hasRole && showPayload, hasRole, csrf());
     }
 
     static @Nullable String user(SecurityContext login) {

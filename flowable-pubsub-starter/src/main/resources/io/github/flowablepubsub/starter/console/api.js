@@ -3,7 +3,7 @@
 const ENDPOINT = location.origin + location.pathname.replace(/\/console$/, "");
 
 /** @type {Session} */
-export const session = { mayWrite: false, mayPause: false, mayEdit: false };
+export const session = { mayWrite: false, mayPause: false, mayEdit: false, mayRetryJobs: false };
 
 export async function loadSession() {
   Object.assign(session, await get("/session"));

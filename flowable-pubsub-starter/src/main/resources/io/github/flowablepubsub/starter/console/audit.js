@@ -12,6 +12,7 @@ const ACTIONS = {
   PAUSE: "paused the channel",
   RESUME: "resumed the channel",
   RETRY_SEND: "retried the send",
+  RETRY_JOB: "retried the job",
 };
 
 /** @param {AuditEntry} entry */

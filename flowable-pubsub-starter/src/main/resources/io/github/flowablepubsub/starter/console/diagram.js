@@ -1,77 +1,91 @@
-/** Draws a process model's layout as SVG, with its tokens. */
-import { count, el, svg } from "./page.js";
+/** Shows how far a process instance has come: as a diagram, or as text if its model has no layout. */
+import { get, query } from "./api.js";
+import { drawBpmn } from "./bpmn.js";
+import { count, el, errorText, nodes, orderLink, table } from "./page.js";
 
-const MARGIN = 50;
-const LINE_HEIGHT = 15;
-const MAX_LINES = 3;
+const ZOOM_STEP = 1.25;
+const LEGEND = { taken: "Path taken", WAITING: "Waiting", OVERDUE: "Overdue", FAILED: "Failed" };
 
 /**
- * @param {Diagram} diagram
- * @param {string} instance
+ * @param {Instance} instance
+ * @param {Order} order
  */
-export function showDiagram({ name, shapes, flows }, instance) {
-  const points = [...flows.flat(), ...shapes, ...shapes.map(({ x, y, width, height }) => ({ x: x + width, y: y + height }))];
-  const left = Math.min(...points.map(({ x }) => x)) - MARGIN;
-  const top = Math.min(...points.map(({ y }) => y)) - LINE_HEIGHT;
-  const width = Math.max(...points.map(({ x }) => x)) + MARGIN - left;
-  const height = Math.max(...points.map(({ y }) => y)) + MARGIN - top;
-  const description = [`Diagram of ${name}`, ...shapes.filter(({ tokens }) => tokens > 0).map(describe)].join(". ");
-  const picture = svg("svg", { viewBox: `${left} ${top} ${width} ${height}`, width, role: "img", "aria-label": description }, flows.map(showFlow), shapes.map(showShape));
-  return el("figure", { tabindex: 0 }, el("figcaption", {}, el("b", {}, name), " ", instance), picture);
-}
-
-/** @param {Shape} shape */
-function describe({ id, name = id, tokens }) {
-  return `${name}: ${count(tokens, "token")}`;
-}
-
-/** @param {Point[]} points */
-function showFlow(points) {
-  if (points.length < 2) {
+export async function loadDiagram(instance, order) {
+  /** @type {{ progress?: Progress }} */
+  const { progress } = await get("/instances/progress" + query({ q: instance.id }));
+  if (!progress) {
     return null;
   }
-  const [from, to] = points.slice(-2);
-  const degrees = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
-  return [
-    svg("polyline", { points: points.map(({ x, y }) => `${x},${y}`).join(" ") }),
-    svg("path", { class: "arrow", d: "M0 0L-9 -4V4Z", transform: `translate(${to.x} ${to.y}) rotate(${degrees})` }),
-  ];
+  const names = new Map(Object.entries(progress.names));
+  /** @param {string} id */
+  const nameOf = (id) => names.get(id) ?? id;
+  const caller = order.callerOf(instance.id);
+  const key = order.keyOf(instance.id) ?? instance.id;
+  const caption = el("figcaption", {}, el("b", {}, instance.name), instance.ended && " (ended)", key !== order.key && ` ${key}`, caller && [", called by ", order.link(caller.id)]);
+  const calls = progress.calls.map((call) => el("span", {}, "Called at ", el("b", {}, nameOf(call.activity)), ": ", orderLink(call.instance, call.process)));
+  const body = el("div", { class: "body" });
+  if (progress.bpmn) {
+    draw(body, progress, instance.name, nameOf);
+  } else {
+    body.append(...nodes(showAsText("The model has no diagram layout (BPMN DI).", progress, nameOf)));
+  }
+  return el("figure", { class: "diagram" }, caption, body, calls.length > 0 && el("p", { class: "calls" }, calls));
 }
 
-/** @param {Shape} shape */
-function showShape(shape) {
-  const { kind, x, y, width, tokens } = shape;
-  return svg(
-    "g",
-    { class: tokens > 0 ? `${kind} active` : kind, transform: `translate(${x} ${y})` },
-    svg("title", {}, describe(shape)),
-    outline(shape),
-    label(shape),
-    tokens > 0 && svg("g", { class: "token" }, svg("circle", { cx: width, r: 10 }), svg("text", { x: width, y: 4 }, String(tokens))),
+/**
+ * Fills a figure's body, without holding up the rest of the page while the library loads.
+ * @param {HTMLElement} body
+ * @param {Progress} progress
+ * @param {string} process
+ * @param {(id: string) => string} nameOf
+ */
+async function draw(body, progress, process, nameOf) {
+  const tokens = progress.tokens.map((token) => `${nameOf(token.activity)}: ${describe(token)}`);
+  const canvas = el("div", { class: "canvas", tabindex: 0, role: "img", "aria-label": [`Diagram of ${process}`, ...tokens].join(". ") });
+  body.append(canvas);
+  body.setAttribute("aria-busy", "true");
+  try {
+    const drawing = await drawBpmn(canvas, progress, { badge: (some) => some.map(describe).join(", "), open: (instance) => orderLink(instance).click() });
+    const legend = Object.entries(LEGEND).map(([state, label]) => el("li", {}, el("span", { class: `swatch ${state}` }), label));
+    const undrawn = progress.tokens.filter(({ shape }) => !shape);
+    body.prepend(showZoom(drawing));
+    body.append(...nodes([el("ul", { class: "legend", "aria-label": "Legend" }, legend), showTokens(undrawn, nameOf)]));
+  } catch (error) {
+    body.replaceChildren(...nodes(showAsText(`Can't draw the diagram: ${errorText(error)}`, progress, nameOf)));
+  }
+  body.removeAttribute("aria-busy");
+}
+
+/** @param {{ zoom: (factor: number) => void, fit: () => void }} drawing */
+function showZoom({ zoom, fit }) {
+  return el(
+    "p",
+    { class: "zoom" },
+    el("button", { click: () => zoom(1 / ZOOM_STEP), "aria-label": "Zoom out" }, "−"),
+    el("button", { click: () => zoom(ZOOM_STEP), "aria-label": "Zoom in" }, "+"),
+    el("button", { click: fit }, "Fit"),
   );
 }
 
-/** @param {Shape} shape */
-function outline({ kind, width, height }) {
-  const [cx, cy] = [width / 2, height / 2];
-  switch (kind) {
-    case "TASK":
-    case "CONTAINER":
-      return svg("rect", { width, height, rx: 8 });
-    case "GATEWAY":
-      return svg("polygon", { points: `${cx},0 ${width},${cy} ${cx},${height} 0,${cy}` });
-    default:
-      return [svg("circle", { cx, cy, r: cx }), kind === "EVENT" && svg("circle", { cx, cy, r: cx * 0.8 })];
-  }
+/**
+ * @param {string} why
+ * @param {Progress} progress
+ * @param {(id: string) => string} nameOf
+ */
+function showAsText(why, { path, tokens }, nameOf) {
+  return [el("p", { class: "quiet" }, why), path.length > 0 && el("p", {}, "Path taken: ", path.map(nameOf).join(", ")), showTokens(tokens, nameOf)];
 }
 
-/** @param {Shape} shape */
-function label({ kind, name = "", width, height }) {
-  if (kind === "CONTAINER") {
-    return svg("text", { x: width / 2, y: LINE_HEIGHT }, name);
-  }
-  // SVG does not wrap text.
-  const lines = (name.match(/\S.{0,14}(?=\s|$)|\S{15}/gu) ?? []).slice(0, MAX_LINES);
-  const top = kind === "TASK" ? (height - lines.length * LINE_HEIGHT) / 2 - 3 : height;
-  return lines.map((line, index) => svg("text", { x: width / 2, y: top + (index + 1) * LINE_HEIGHT }, line));
+/**
+ * @param {Token[]} tokens
+ * @param {(id: string) => string} nameOf
+ */
+function showTokens(tokens, nameOf) {
+  const rows = tokens.map((token) => [nameOf(token.activity), el("span", { class: token.state !== "WAITING" && "trouble" }, describe(token))]);
+  return rows.length > 0 && table("Tokens", ["Activity", "Tokens"], rows);
+}
+
+/** @param {Token} token */
+function describe(token) {
+  return `${count(token.count)} ${token.state.toLowerCase()}`;
 }

@@ -1,10 +1,11 @@
-/** One order: what it waits for, its diagram and its timeline. */
+/** One order: what has failed, what it waits for, its diagrams, instances and timeline. */
 import { get, query } from "./api.js";
-import { showAction } from "./audit.js";
-import { showDiagram } from "./diagram.js";
-import { badge, el, fill, orderLink, time } from "./page.js";
+import { loadDiagram } from "./diagram.js";
+import { showFailedJobs } from "./jobs.js";
+import { ago, el, fill, orderLink, table, time } from "./page.js";
 import { showUnsent } from "./sends.js";
-import { showWaits } from "./waiting.js";
+import { showTimeline } from "./timeline.js";
+import { deadline } from "./waiting.js";
 
 /**
  * @param {HTMLElement} view
@@ -13,55 +14,115 @@ import { showWaits } from "./waiting.js";
 export function searchView(view, q) {
   return fill(view, get("/orders/search" + query({ q })), async (/** @type {Timeline} */ found) => {
     const { entries, instances, suggestions, waiting } = found;
+    const order = orderOf(instances);
     return [
-      el("h2", {}, (instances.length === 1 && instances[0].businessKey) || q),
+      el("h2", {}, order.key ?? q),
       entries.length + suggestions.length === 0 && el("p", {}, "Nothing found. Search is case-sensitive, and finished messages are removed after the deduplication window."),
       suggestions.length > 0 && el("p", { class: "pages" }, "Keys with this prefix:", suggestions.map((key) => orderLink(key))),
-      showWaits("Waiting now", waiting),
-      await showOrder(found),
+      showFailures(found, order),
+      showWaiting(waiting, order),
+      await showHistory(found, order, q),
     ];
   });
 }
 
 /** @param {Timeline} timeline */
-export async function showOrder({ entries, instances, unsent, complete }) {
-  /** @param {string} id */
-  const instanceLink = (id) => orderLink(id, instances.find((each) => each.id === id)?.businessKey);
-  const diagrams = await Promise.all(instances.filter(({ ended }) => !ended).map(loadDiagram));
-  return [
-    showUnsent(unsent),
-    diagrams,
-    entries.length > 0 && [
-      el("h3", {}, "Timeline"),
-      !complete && el("p", { class: "quiet" }, "There is more than a timeline holds. Older entries are left out."),
-      el("ol", { class: "timeline" }, entries.map((entry) => el("li", {}, time(entry.at), el("p", {}, showEntry(entry, instanceLink))))),
-    ],
-  ];
-}
-
-/** @param {Instance} instance */
-async function loadDiagram({ id, businessKey = id }) {
-  const { diagram } = await get("/instances/diagram" + query({ q: id }));
-  return diagram && showDiagram(diagram, businessKey);
+export async function showOrder(timeline) {
+  const order = orderOf(timeline.instances);
+  return [showFailures(timeline, order), await showHistory(timeline, order)];
 }
 
 /**
- * @param {Entry} entry
- * @param {(id: string) => Content} instanceLink
- * @returns {Content}
+ * Names the instances of a timeline and their activities.
+ * @param {Instance[]} instances
+ * @returns {Order}
  */
-function showEntry(entry, instanceLink) {
-  switch (entry.kind) {
-    case "STARTED":
-    case "ENDED":
-      return ["Instance ", instanceLink(entry.instance), " ", entry.kind.toLowerCase()];
-    case "RECEIVED":
-      return ["Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
-    case "DELIVERED":
-      return [`${entry.event} triggered `, instanceLink(entry.instance), entry.activity && ` at ${entry.activity}`];
-    case "SENT":
-      return `Sent ${entry.event} to ${entry.channel}`;
-    case "ACTION":
-      return showAction(entry.audit);
-  }
+function orderOf(instances) {
+  const byId = new Map(instances.map((instance) => [instance.id, instance]));
+  /** @type {Order["callerOf"]} */
+  const callerOf = (id) => byId.get(byId.get(id)?.caller ?? "");
+  /** @type {Order["keyOf"]} */
+  const keyOf = (id) => {
+    const caller = callerOf(id);
+    return byId.get(id)?.businessKey ?? byId.get(id)?.correlationKey ?? (caller && keyOf(caller.id));
+  };
+  const keys = new Set(instances.filter(({ id }) => !callerOf(id)).map(({ id }) => keyOf(id)));
+  const key = keys.size === 1 ? [...keys][0] : undefined;
+  return {
+    key,
+    keyOf,
+    callerOf,
+    link(id) {
+      const name = byId.get(id)?.name;
+      const own = keyOf(id);
+      return orderLink(id, name && own && own !== key ? `${name} ${own}` : name);
+    },
+    activity(id, activity) {
+      const names = byId.get(id)?.activityNames ?? {};
+      return Object.hasOwn(names, activity) ? names[activity] : activity;
+    },
+  };
+}
+
+/**
+ * @param {Timeline} timeline
+ * @param {Order} order
+ */
+function showFailures({ failedJobs, unsent }, order) {
+  return [showFailedJobs(failedJobs, order), showUnsent(unsent, ({ instance }) => ["in ", order.link(instance)])];
+}
+
+/**
+ * @param {Wait[]} waits
+ * @param {Order} order
+ */
+function showWaiting(waits, order) {
+  const rows = waits.map((wait) => [
+    wait.activity && order.activity(wait.instance, wait.activity),
+    order.link(wait.instance),
+    wait.event,
+    [time(wait.since), ", ", ago(wait.since)],
+    deadline(wait),
+  ]);
+  return rows.length > 0 && [el("h3", {}, "Waiting now"), table("Waiting now", ["Activity", "Process", "Waits for", "Since", "Status"], rows)];
+}
+
+/**
+ * @param {Timeline} timeline
+ * @param {Order} order
+ * @param {string} [searched]
+ */
+async function showHistory(timeline, order, searched) {
+  const instances = timeline.instances.toSorted((a, b) => Date.parse(a.started ?? "") - Date.parse(b.started ?? "") || Number(!!a.caller) - Number(!!b.caller));
+  const diagrams = await Promise.all(withDiagram(instances, order, searched).map((instance) => loadDiagram(instance, order)));
+  return [diagrams, showInstances(instances, order), showTimeline(timeline, order)];
+}
+
+/**
+ * Selects the instances to draw: the one that was searched for, and the running ones. If all have ended, the last one.
+ * @param {Instance[]} instances oldest first
+ * @param {Order} order
+ * @param {string} [searched]
+ */
+function withDiagram(instances, order, searched) {
+  const selected = new Set([...instances.filter(({ id }) => id === searched), ...instances.filter(({ ended }) => !ended)]);
+  return selected.size > 0 ? [...selected] : instances.filter(({ id }) => !order.callerOf(id)).slice(-1);
+}
+
+/**
+ * @param {Instance[]} instances
+ * @param {Order} order
+ */
+function showInstances(instances, order) {
+  const rows = instances.map(({ id, name, businessKey, correlationKey, started, ended }) => {
+    const caller = order.callerOf(id);
+    return [
+      [orderLink(id, name), caller && el("span", { class: "called" }, ` called by ${caller.name}`)],
+      [...new Set([businessKey, correlationKey])].filter(Boolean).join(", ") || order.keyOf(id),
+      started && time(started),
+      ended ? ["Ended at ", time(ended)] : "Running",
+      el("code", { class: "quiet" }, id),
+    ];
+  });
+  return rows.length > 0 && [el("h3", {}, "Instances"), table("Instances", ["Process", "Key", "Started", "Status", "Id"], rows)];
 }

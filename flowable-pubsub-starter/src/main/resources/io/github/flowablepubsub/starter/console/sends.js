@@ -18,13 +18,19 @@ export function showOutbound({ channels }) {
   return items.length > 0 && [el("h3", {}, "Outbound channels"), el("ul", {}, items)];
 }
 
-/** @param {Send[]} sends */
-export function showUnsent(sends) {
-  return sends.length > 0 && [el("h3", {}, "Unsent events"), el("ul", { class: "cards" }, sends.map(showSend))];
+/**
+ * @param {Send[]} sends
+ * @param {(send: Send) => Content} showSender
+ */
+export function showUnsent(sends, showSender = ({ instance, businessKey }) => ["for ", orderLink(instance, businessKey)]) {
+  return sends.length > 0 && [el("h3", {}, "Unsent events"), el("ul", { class: "cards" }, sends.map((send) => showSend(send, showSender(send))))];
 }
 
-/** @param {Send} send */
-function showSend(send) {
+/**
+ * @param {Send} send
+ * @param {Content} sender
+ */
+function showSend(send, sender) {
   const failed = send.state !== "PENDING";
   const retry = () => {
     const question = { title: "Retry this send?", content: `${send.event} is published to ${send.channel}.`, button: mainButton("Retry") };
@@ -34,8 +40,8 @@ function showSend(send) {
     "li",
     {},
     failed && session.mayWrite && el("p", { class: "actions" }, el("button", { click: retry }, "Retry send")),
-    el("p", {}, el("b", { class: failed && "trouble" }, STATES[send.state]), ` ${send.event} to ${send.channel} for `, orderLink(send.instance, send.businessKey)),
-    el("p", { class: "quiet" }, `At ${send.activity}`, send.since && [" since ", time(send.since)], send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)]),
+    el("p", {}, el("b", { class: failed && "trouble" }, STATES[send.state]), ` ${send.event} to ${send.channel} `, sender),
+    el("p", { class: "quiet" }, `At ${send.activityName ?? send.activity}`, send.since && [" since ", time(send.since)], send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)]),
     send.error && el("p", {}, send.error),
   );
 }

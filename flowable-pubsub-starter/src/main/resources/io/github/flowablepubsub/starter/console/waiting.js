@@ -17,7 +17,7 @@ export function showWaits(title, waits) {
 }
 
 /** @param {Wait} wait */
-function deadline({ expectedBy, overdue, optional }) {
+export function deadline({ expectedBy, overdue, optional }) {
   if (!expectedBy) {
     return optional ? "Optional" : "No deadline";
   }

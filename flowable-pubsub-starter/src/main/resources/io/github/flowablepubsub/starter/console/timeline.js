@@ -1,0 +1,42 @@
+/** What has happened to one order, oldest first. */
+import { showAction } from "./audit.js";
+import { badge, el, time } from "./page.js";
+
+/**
+ * @param {Timeline} timeline
+ * @param {Order} order
+ */
+export function showTimeline({ entries, complete }, order) {
+  return (
+    entries.length > 0 && [
+      el("h3", {}, "Timeline"),
+      !complete && el("p", { class: "quiet" }, "There is more than a timeline holds. Older entries are left out."),
+      el("ol", { class: "timeline" }, entries.map((entry) => el("li", {}, time(entry.at), el("p", {}, showEntry(entry, order))))),
+    ]
+  );
+}
+
+/**
+ * @param {Entry} entry
+ * @param {Order} order
+ * @returns {Content}
+ */
+function showEntry(entry, order) {
+  /** @param {{ instance: string, activity?: string }} place */
+  const where = ({ instance, activity }) => [order.link(instance), activity && ` at ${order.activity(instance, activity)}`];
+  switch (entry.kind) {
+    case "STARTED":
+    case "ENDED":
+      return [order.callerOf(entry.instance) && "Called process ", order.link(entry.instance), " ", entry.kind.toLowerCase()];
+    case "RECEIVED":
+      return ["Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
+    case "DELIVERED":
+      return [`${entry.event} triggered `, where(entry)];
+    case "SENT":
+      return [`Sent ${entry.event} to ${entry.channel} from `, where(entry)];
+    case "UNCONFIRMED":
+      return [el("b", {}, "Not known"), ` whether ${entry.event} was published from `, where(entry), ": no confirmation from Pub/Sub is recorded"];
+    case "ACTION":
+      return showAction(entry.audit);
+  }
+}

@@ -1,0 +1,457 @@
+package io.github.flowablepubsub.sample;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.sample.browser.Accessibility;
+import io.github.flowablepubsub.sample.browser.Browser;
+import io.github.flowablepubsub.server.PubSubServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.awaitility.core.ConditionFactory;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.repository.DeploymentBuilder;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.openqa.selenium.By;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
+
+/** The order page in a browser, for a shop whose orders start by an event and call a shipping process. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
+class OrderPageTest {
+
+    private static final String MARKUP = "<img src=x onerror=window.hacked=1>&amp;";
+
+    /** The orders for which the warehouse fails. */
+    private final Set<String> outOfStock = ConcurrentHashMap.newKeySet();
+
+    private ConfigurableApplicationContext app;
+    private PubSubInboxService inbox;
+    private PubSubServer server;
+    private Browser browser;
+    private String page;
+    private int visits;
+
+    @BeforeAll
+    void start() throws IOException {
+        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
+        JavaDelegate warehouse = execution -> {
+            String order = execution.getVariable("orderId", String.class);
+            if (outOfStock.contains(order)) {
+                throw new IllegalStateException("The warehouse has no stock for " + order);
+            }
+        };
+        app = SampleApplication.builder()
+                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(beans -> {
+                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner");
+                    beans.registerSingleton("warehouse", warehouse);
+                }))
+                .run(
+                        "--spring.datasource.url=jdbc:h2:mem:order-page;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
+                        "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
+                        "--sample.user=erika",
+                        "--sample.password=geheim",
+                        "--flowable.pubsub.admin.show-payload=true");
+        inbox = app.getBean(PubSubInboxService.class);
+        server = app.getBean(PubSubServer.class);
+        deployShop();
+        browser = Browser.start();
+        page = "http://erika:geheim@127.0.0.1:" + app.getEnvironment().getProperty("local.server.port")
+                + "/actuator/pubsubinbox/console";
+    }
+
+    private void deployShop() throws IOException {
+        server.createTopic("shop");
+        server.createSubscription("shop-sub", "shop");
+        server.createTopic("carrier");
+        DeploymentBuilder shop = app.getBean(RepositoryService.class).createDeployment();
+        for (String event :
+                List.of("orderPlaced", "paymentReceived", "orderCancelled", "carrierRequested", "carrierBooked")) {
+            shop.addString(
+                    event + ".event",
+                    """
+                    {"key": "%s", "payload": [{"name": "orderId", "type": "string", "correlationParameter": true}]}
+                    """
+                            .formatted(event));
+        }
+        shop.addString(
+                        "shop.channel",
+                        """
+                        {"key": "shop", "channelType": "inbound", "type": "pubsub", "subscription": "shop-sub",
+                         "eventKeyAttribute": "event", "policy": {"events": {"paymentReceived": {"expectWithin": "PT0.001S"}}}}
+                        """)
+                .addString("carrier.channel", outbound("carrier"))
+                .addString("shipping.bpmn20.xml", model("shipping"))
+                .addString("fulfilment.bpmn20.xml", model("fulfilment"))
+                .deploy();
+        soon().until(() -> inbox.inboundChannels().contains(new ChannelId("shop", "")));
+    }
+
+    private static String outbound(String key) {
+        return """
+                {"key": "%1$s", "channelType": "outbound", "type": "pubsub", "topic": "%1$s"}
+                """
+                .formatted(key);
+    }
+
+    private static String model(String name) throws IOException {
+        return new ClassPathResource("shop/" + name + ".bpmn20.xml").getContentAsString(StandardCharsets.UTF_8);
+    }
+
+    @BeforeEach
+    void resetWindow() {
+        browser.look(1280, "light");
+    }
+
+    @AfterAll
+    void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (app != null) {
+            app.close();
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(30));
+    }
+
+    private void publish(String event, String order) {
+        server.publish("shop", "{\"orderId\": \"" + order + "\"}", Map.of("event", event));
+    }
+
+    private Timeline awaitOrder(String order, Predicate<Timeline> condition) {
+        return soon().until(() -> inbox.search(order), condition);
+    }
+
+    private static boolean hasSent(Timeline order) {
+        return order.entries().stream().anyMatch(Timeline.Sent.class::isInstance);
+    }
+
+    private static boolean hasJob(Timeline order, FailedJob.State state) {
+        return order.failedJobs().stream().anyMatch(job -> job.state() == state);
+    }
+
+    /** Places an order whose stock can't be reserved, whose payment is overdue, and whose carrier has been asked. */
+    private Timeline placeTroubled(String order) {
+        outOfStock.add(order);
+        publish("orderPlaced", order);
+        return awaitOrder(order, found -> hasSent(found) && hasJob(found, FailedJob.State.FAILING));
+    }
+
+    /** Starts an order on changed copies of both models, which no event starts. */
+    private void startVariant(String order, UnaryOperator<String> change) throws IOException {
+        DeploymentBuilder variant = app.getBean(RepositoryService.class).createDeployment();
+        for (String name : List.of("shipping", "fulfilment")) {
+            String model = model(name)
+                    .replaceAll("\"(shipping|fulfilment)\"", "\"$1-" + order + "\"")
+                    .replace("<flowable:eventType>orderPlaced</flowable:eventType>", "");
+            variant.addString(name + ".bpmn20.xml", change.apply(model));
+        }
+        variant.deploy();
+        app.getBean(RuntimeService.class).startProcessInstanceByKey("fulfilment-" + order, Map.of("orderId", order));
+    }
+
+    /** Starts an order whose carrier's topic, named like the order, does not exist. */
+    private void startWithFailingSend(String order) throws IOException {
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString(order + ".channel", outbound(order))
+                .deploy();
+        startVariant(order, model -> model.replace(">carrier<", ">" + order + "<"));
+        awaitOrder(order, found -> found.unsent().stream().anyMatch(send -> send.state() != Sends.State.PENDING));
+    }
+
+    private String open(String order) throws IOException {
+        // A new fragment shows the view again, without loading the page and its library.
+        browser.run("document.querySelector('main')?.replaceChildren()");
+        browser.open(page + "#/search?q=" + order + "&visit=" + ++visits);
+        return drawn("Timeline");
+    }
+
+    /** Returns the page's text once it has this piece, and its diagrams are drawn. */
+    private String drawn(String regex) throws IOException {
+        browser.textWith(regex);
+        soon().until(() -> all("[aria-busy]", "each").isEmpty());
+        return browser.textWith(regex);
+    }
+
+    /** Evaluates an expression of {@code each} for the elements that a selector finds. */
+    @SuppressWarnings("unchecked")
+    private List<String> all(String selector, String expression) {
+        return (List<String>) Objects.requireNonNull(browser.run(
+                "return [...document.querySelectorAll(`" + selector + "`)].map(each => String(" + expression + "))"));
+    }
+
+    private List<String> shapes(String selector) {
+        return all("figure:first-of-type g" + selector, "each.dataset.bpmnId").stream()
+                .distinct()
+                .toList();
+    }
+
+    private List<String> badges() {
+        return all("figure:first-of-type .overlay-badge", "each.dataset.bpmnId + ': ' + each.textContent.trim()");
+    }
+
+    private String call(String request) {
+        return String.valueOf(browser.run("return import('./api.js').then(api => api." + request
+                + ").then(JSON.stringify, error => error.message)"));
+    }
+
+    private void press(String name) {
+        browser.click(By.xpath("//main//button[text()='%1$s' or @aria-label='%1$s']".formatted(name)));
+    }
+
+    private void confirm(String why) {
+        browser.type(By.cssSelector("dialog [name=why]"), why);
+        browser.click(By.cssSelector("dialog button.main"));
+    }
+
+    @Test
+    void theDiagramShowsThePathAndEachKindOfToken() throws IOException {
+        String id = placeTroubled("SO-1001").instances().get(0).id();
+        open(id);
+        assertThat(all("h2", "each.textContent")).as("not the id").containsExactly("SO-1001");
+        assertThat(open("SO-1001")).contains("Path taken", "Waiting", "Overdue", "Failed");
+
+        assertThat(shapes(".bpmn-parallel-gateway")).containsExactlyInAnyOrder("fork", "join");
+        assertThat(shapes(".bpmn-event-def-timer")).containsExactlyInAnyOrder("late", "returns");
+        assertThat(shapes(".bpmn-event-def-message")).containsExactlyInAnyOrder("placed", "paid", "cancelled");
+        assertThat(shapes(".bpmn-sub-process-event")).containsExactly("cancellation");
+        assertThat(shapes(".bpmn-call-activity")).containsExactly("ship");
+        assertThat(shapes(".taken"))
+                .containsExactlyInAnyOrder("placed", "placed-fork", "fork", "fork-reserve", "fork-paid", "fork-ship");
+        assertThat(badges()).containsExactlyInAnyOrder("reserve: 1 failed", "paid: 1 overdue", "ship: 1 waiting");
+        String outlines = "figure:first-of-type :is(.FAILED, .OVERDUE, .WAITING) > :is(rect, ellipse):first-child";
+        assertThat(all(outlines, "getComputedStyle(each).stroke")).hasSize(3).doesNotHaveDuplicates();
+        assertThat(all(outlines, "getComputedStyle(each).strokeDasharray")).doesNotHaveDuplicates();
+        assertThat(String.join(" ", all("[data-bpmn-id=reserve]:not(.overlay-badge) text", "each.textContent")))
+                .isEqualTo("Reserve the stock in the warehouse");
+
+        assertThat(all("[aria-label='Waiting now'] tbody th", "each.textContent"))
+                .containsExactlyInAnyOrder("Payment received", "Order cancelled", "Book the carrier");
+        assertThat(all(
+                        "[aria-label=Instances] tbody tr",
+                        "each.cells[0].textContent + ' ' + each.cells[1].textContent"))
+                .containsExactly("Order fulfilment SO-1001", "Shipping called by Order fulfilment SO-1001");
+        Accessibility.check(browser);
+        browser.picture("console-order", 925);
+    }
+
+    @Test
+    void aDiagramIsZoomed_andOnAPhoneScrolledToItsFailedToken() throws IOException {
+        placeTroubled("SO-1002");
+        browser.look(375, "light");
+        open("SO-1002");
+        soon().until(() -> isInView("reserve") && !isInView("refunded"));
+        double readable = width("ship");
+        press("Zoom in");
+        assertThat(width("ship")).isGreaterThan(readable * 1.2);
+        press("Zoom out");
+        press("Zoom out");
+        assertThat(width("ship")).isLessThan(readable * 0.9);
+        press("Fit");
+        assertThat(List.of("placed", "refunded")).allMatch(this::isInView);
+    }
+
+    private double width(String shape) {
+        return Double.parseDouble(all("[data-bpmn-id=" + shape + "] > rect", "each.getBoundingClientRect().width")
+                .get(0));
+    }
+
+    private boolean isInView(String shape) {
+        return Boolean.TRUE.equals(browser.run(
+                """
+                const shape = document.querySelector('[data-bpmn-id=%s]');
+                const [inner, outer] = [shape, shape.closest('.canvas')].map(each => each.getBoundingClientRect());
+                return inner.left >= outer.left && inner.right <= outer.right;
+                """
+                        .formatted(shape)));
+    }
+
+    @Test
+    void aCallActivityLeadsToItsInstance_whoseCollapsedSubProcessShowsTheToken() throws IOException {
+        placeTroubled("SO-1003");
+        publish("carrierBooked", "SO-1003");
+        awaitOrder("SO-1003", order -> order.waiting().size() == 2);
+        assertThat(open("SO-1003"))
+                .contains(
+                        "Called at Ship the parcel: Shipping", "carrierBooked triggered Shipping at Book the carrier");
+        browser.click(By.cssSelector("g.link text"));
+        soon().until(() -> badges().equals(List.of("prepare: 1 waiting")));
+        assertThat(all("figcaption", "each.textContent").get(0)).isEqualTo("Shipping, called by Order fulfilment");
+        assertThat(shapes(".taken")).contains("needed-book").doesNotContain("needed-shipped");
+        browser.enter("Order fulfilment");
+        soon().until(() -> badges().contains("ship: 1 waiting"));
+    }
+
+    @Test
+    void aFailedJobShowsItsError_andOnlyAWriterRetriesIt() throws IOException {
+        FailedJob job = placeTroubled("SO-1004").failedJobs().get(0);
+        assertThat(open("SO-1004"))
+                .contains(
+                        "Failing Reserve the stock in the warehouse in Order fulfilment",
+                        "Next attempt at",
+                        "The warehouse has no stock for SO-1004 java.lang.IllegalStateException");
+        press("Retry job");
+        confirm("first try");
+        awaitOrder("SO-1004", order -> hasJob(order, FailedJob.State.DEAD_LETTERED));
+
+        String retry = "post('/jobs/" + job.job() + "/retry', {instance: '%s'})";
+        assertThat(call(retry.formatted("another"))).contains("refused");
+        assertThat(call(retry.formatted(""))).contains("The instance is missing");
+        // Another host name, so that the browser does not reuse the operator's session.
+        browser.open(page.replace("erika:", "erika-reader:").replace("127.0.0.1", "localhost") + "#/search?q=SO-1004");
+        assertThat(browser.textWith("read-only.*Dead-lettered Reserve")).doesNotContain("Retry job");
+        assertThat(call(retry.formatted(job.instance()))).contains("write-roles");
+
+        outOfStock.remove("SO-1004");
+        open("SO-1004");
+        press("Retry job");
+        confirm("restocked");
+        browser.textWith("The job was retried");
+        awaitOrder("SO-1004", order -> order.failedJobs().isEmpty());
+        assertThat(open("SO-1004"))
+                .contains("erika retried the job: restocked (Reserve the stock in the warehouse was dead-lettered)")
+                .doesNotContain("Failed jobs", "erika-reader retried");
+        assertThat(badges()).contains("join: 1 waiting").noneMatch(badge -> badge.contains("failed"));
+    }
+
+    @Test
+    void aFailedSendOfACancelledOrderIsNotShownAsSent_andTheEndedProcessIsNamed() throws IOException {
+        startWithFailingSend("SO-1005");
+        assertThat(open("SO-1005"))
+                .contains("carrierRequested to SO-1005 in Shipping", "At Book the carrier")
+                .doesNotContain("Sent ", "Not known", "Failed jobs");
+        publish("orderCancelled", "SO-1005");
+        awaitOrder("SO-1005", order -> order.entries().stream().anyMatch(Timeline.Ended.class::isInstance));
+
+        assertThat(open("SO-1005"))
+                .contains("Not known whether carrierRequested was published from Shipping at Book the carrier")
+                .contains("Called process Shipping ended")
+                .doesNotContain("Sent ", "Order fulfilment ended");
+        assertThat(badges()).containsExactly("refund: 1 waiting");
+        assertThat(shapes(".taken")).contains("cancelled", "cancelled-refund").doesNotContain("late", "paid");
+        browser.click(By.cssSelector(".calls a"));
+        drawn("Shipping \\(ended\\), called by Order fulfilment");
+        assertThat(shapes(".taken")).contains("needed-book").doesNotContain("book", "shipped");
+        assertThat(badges()).isEmpty();
+    }
+
+    @Test
+    void aRetriedSendIsDatedByItsConfirmation() throws IOException {
+        startWithFailingSend("SO-1006");
+        server.createTopic("SO-1006");
+        open("SO-1006");
+        Instant retried = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        press("Retry send");
+        confirm("topic created");
+        awaitOrder("SO-1006", OrderPageTest::hasSent);
+
+        open("SO-1006");
+        assertThat(all(".timeline li:last-child p", "each.textContent"))
+                .containsExactly("Sent carrierRequested to SO-1006 from Shipping at Book the carrier");
+        assertThat(Instant.parse(
+                        all(".timeline li:last-child time", "each.dateTime").get(0)))
+                .isAfterOrEqualTo(retried);
+    }
+
+    @Test
+    void markupInNamesStaysText() throws IOException {
+        outOfStock.add("SO-1007");
+        String escaped = MARKUP.replace("&", "&amp;").replace("<", "&lt;");
+        startVariant("SO-1007", model -> model.replaceAll(" name=\"[A-Z][^\"]*", " name=\"" + escaped));
+        awaitOrder("SO-1007", order -> hasSent(order) && hasJob(order, FailedJob.State.FAILING));
+
+        assertThat(open("SO-1007"))
+                .contains("Failing " + MARKUP + " in " + MARKUP, "Called at " + MARKUP + ": " + MARKUP);
+        for (String label : List.of("ship", "paid", "cancellation", "pool", "needed-shipped")) {
+            assertThat(String.join(
+                            "", all("[data-bpmn-id=" + label + "]:not(.overlay-badge) text", "each.textContent")))
+                    .isEqualToIgnoringWhitespace(MARKUP);
+        }
+        assertThat(browser.run("return window.hacked ?? document.querySelector('img, foreignObject')"))
+                .isNull();
+    }
+
+    @Test
+    void aModelWithoutLayoutIsShownAsText_andLoadsNoLibrary() throws IOException {
+        outOfStock.add("SO-1008");
+        startVariant("SO-1008", model -> model.replaceAll("(?s)<bpmndi:BPMNDiagram>.*</bpmndi:BPMNDiagram>", ""));
+        awaitOrder("SO-1008", order -> hasSent(order) && hasJob(order, FailedJob.State.FAILING));
+
+        browser.open("about:blank");
+        assertThat(open("SO-1008"))
+                .contains("no diagram layout", "Path taken: Order placed, ", "Called at Ship the parcel: Shipping");
+        assertThat(all("figure:first-of-type tbody tr", "each.cells[0].textContent + ': ' + each.cells[1].textContent"))
+                .containsExactlyInAnyOrder(
+                        "Reserve the stock in the warehouse: 1 failed",
+                        "Payment received: 1 overdue",
+                        "Ship the parcel: 1 waiting");
+        assertThat(requests())
+                .anyMatch(url -> url.endsWith("/order.js"))
+                .noneMatch(url -> url.contains("visualization"));
+    }
+
+    @SuppressWarnings("unchecked")
+    private List<String> requests() {
+        return (List<String>) Objects.requireNonNull(
+                browser.run("return performance.getEntriesByType('resource').map(each => each.name)"));
+    }
+
+    @Test
+    void theLibraryComesFromTheJarWithTheFirstDiagram_andGetsOnlyTheLayout() throws IOException {
+        Timeline order = placeTroubled("SO-1009");
+        browser.open("about:blank");
+        browser.open(page);
+        browser.textWith("Overdue instances.*Outbound channels");
+        assertThat(requests()).noneMatch(url -> url.contains("visualization"));
+
+        browser.run(
+                "window.blocked = []; addEventListener('securitypolicyviolation', event => blocked.push(event.blockedURI))");
+        browser.type(By.name("q"), "SO-1009\n");
+        drawn("Path taken.*Timeline");
+        assertThat(requests())
+                .allMatch(url -> url.contains("127.0.0.1"))
+                .filteredOn(url -> url.endsWith("/pubsubinbox/bpmn-visualization.js"))
+                .hasSize(1);
+        assertThat(browser.run("return blocked.join()"))
+                .as("only the library's test for an HTML parser, which it does without")
+                .isEqualTo("trusted-types-sink");
+
+        for (Timeline.Instance instance : order.instances()) {
+            assertThat(call("get('/instances/progress?q=" + instance.id() + "')"))
+                    .contains("BPMNShape")
+                    .doesNotContainIgnoringCase("confidential")
+                    .doesNotContain("${", "P14D", "flowable");
+            assertThat(call("get('/instances/diagram?q=" + instance.id() + "')"))
+                    .contains("{\"diagram\":{\"name\":", "\"shapes\":[{\"id\":", "\"tokens\":1", "\"flows\":[[{\"x\":");
+        }
+    }
+}
