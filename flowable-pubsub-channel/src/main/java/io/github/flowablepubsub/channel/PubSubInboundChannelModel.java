@@ -42,6 +42,11 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
         setKey(file.get("key") instanceof String key ? key : null);
     }
 
+    /** Returns the validated file; null if the channel is unusable. */
+    public @Nullable ChannelConfig usableConfig() {
+        return whyDisabled == null ? config : null;
+    }
+
     /** Returns the decoder of message bodies; the supplier makes it if the file names no schema. */
     public Decoder decoder(Supplier<Decoder> withoutSchema) {
         Decoder current = decoder;

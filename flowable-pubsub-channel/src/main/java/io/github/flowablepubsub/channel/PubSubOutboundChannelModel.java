@@ -37,6 +37,11 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
         return file;
     }
 
+    /** Returns the validated file; null if the channel is unusable. */
+    public @Nullable OutboundChannelConfig usableConfig() {
+        return config;
+    }
+
     @Override
     public void readWith(ChannelConfigReader reader) {
         config = reader.read(this);

@@ -1,0 +1,133 @@
+package io.github.flowablepubsub.modelcheck;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions;
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.OutboundChannelConfig;
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.flowable.eventregistry.model.ChannelEventKeyDetection;
+import org.flowable.eventregistry.model.ChannelModel;
+import org.flowable.eventregistry.model.InboundChannelModel;
+import org.jspecify.annotations.Nullable;
+
+/** A deployed channel of any type. */
+@Internal
+public sealed interface ChannelFile {
+
+    Origin origin();
+
+    boolean inbound();
+
+    /** Classifies a channel that Flowable has parsed. */
+    static ChannelFile of(Origin origin, ChannelModel model) {
+        ChannelConfig inbound = model instanceof PubSubInboundChannelModel pubSub ? pubSub.usableConfig() : null;
+        OutboundChannelConfig outbound =
+                model instanceof PubSubOutboundChannelModel pubSub ? pubSub.usableConfig() : null;
+        if (inbound != null) {
+            ChannelId id = new ChannelId(origin.key(), origin.tenantId());
+            return new Inbound(
+                    origin,
+                    new RegisteredChannel(
+                            id, inbound, ChannelOptions.of(inbound), (PubSubInboundChannelModel) model, Set.of()));
+        } else if (outbound != null) {
+            return new Outbound(origin, outbound);
+        }
+        return model instanceof InboundChannelModel other
+                ? new Other(origin, true, fixedEvent(other))
+                : new Other(origin, false, null);
+    }
+
+    private static @Nullable String fixedEvent(InboundChannelModel model) {
+        boolean decidedByBean = !Strings.isNullOrEmpty(model.getPipelineDelegateExpression())
+                || !Strings.isNullOrEmpty(model.getEventTransformerDelegateExpression());
+        ChannelEventKeyDetection detection = model.getChannelEventKeyDetection();
+        return decidedByBean || detection == null ? null : Strings.emptyToNull(detection.getFixedValue());
+    }
+
+    /** A usable outbound Pub/Sub channel. */
+    record Outbound(Origin origin, OutboundChannelConfig config) implements ChannelFile {
+        @Override
+        public boolean inbound() {
+            return false;
+        }
+    }
+
+    /**
+     * A channel of another type, or one that can't be used. Its events are not checked.
+     *
+     * @param fixedEvent the only event that it brings; null if it may bring any
+     */
+    record Other(Origin origin, boolean inbound, @Nullable String fixedEvent) implements ChannelFile {}
+
+    /** A usable inbound Pub/Sub channel. */
+    record Inbound(Origin origin, RegisteredChannel registered) implements ChannelFile {
+        public ChannelConfig config() {
+            return registered.config();
+        }
+
+        @Override
+        public boolean inbound() {
+            return true;
+        }
+
+        /** Returns whether a bean decides which events and fields a message becomes. */
+        boolean isDecidedByBean() {
+            return config().pipelineDelegateExpression() != null
+                    || config().eventTransformerDelegateExpression() != null;
+        }
+
+        /** Returns the event that a message becomes unless an attribute names another; null if it is read from the body. */
+        @Nullable
+        String fixedEvent() {
+            ChannelConfig.KeyDetection detection = config().channelEventKeyDetection();
+            return detection == null ? null : detection.fixedValue();
+        }
+
+        /** Returns the event that each message becomes; null if messages name their events. */
+        @Nullable
+        public String onlyEvent() {
+            return config().eventKeyAttribute() == null ? fixedEvent() : null;
+        }
+
+        /** Returns the tenant of all its messages; null if they have none, or it is detected. */
+        @Nullable
+        String fixedTenant() {
+            ChannelConfig.TenantDetection detection = config().channelEventTenantIdDetection();
+            return detection == null ? null : detection.fixedValue();
+        }
+
+        boolean detectsTenant() {
+            return config().channelEventTenantIdDetection() != null && fixedTenant() == null;
+        }
+
+        boolean allowsSeveralReceivers(String eventKey) {
+            return config().policy(eventKey).cardinality() == ChannelPolicy.Cardinality.ALL;
+        }
+
+        /** Returns what the file itself has under a section's {@code events}, such as {@code policy.events}, by event key. */
+        Map<String, Object> eventSections(String section) {
+            Map<String, Object> byKey = new LinkedHashMap<>();
+            if (registered.model().file().get(section) instanceof Map<?, ?> options
+                    && options.get("events") instanceof Map<?, ?> events) {
+                events.forEach((key, value) -> byKey.put(String.valueOf(key), value));
+            }
+            return byKey;
+        }
+
+        /** Returns whether the file names the event as one of those that it brings. */
+        boolean names(String eventKey) {
+            return eventKey.equals(fixedEvent())
+                    || (onlyEvent() == null
+                            && OptionRules.EVENT_SECTIONS.stream()
+                                    .anyMatch(section -> eventSections(section).containsKey(eventKey)));
+        }
+    }
+}

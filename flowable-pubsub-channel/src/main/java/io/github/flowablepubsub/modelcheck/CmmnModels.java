@@ -1,0 +1,92 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static com.google.common.base.Strings.isNullOrEmpty;
+import static com.google.common.base.Strings.nullToEmpty;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.modelcheck.Model.Rivals;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.flowable.cmmn.model.BaseElement;
+import org.flowable.cmmn.model.Case;
+import org.flowable.cmmn.model.GenericEventListener;
+import org.flowable.cmmn.model.PlanItem;
+import org.flowable.cmmn.model.PlanItemControl;
+import org.flowable.cmmn.model.SendEventServiceTask;
+import org.flowable.cmmn.model.Stage;
+import org.jspecify.annotations.Nullable;
+
+/** Extracts the receivers and senders of a case. This class is loaded only if there is a CMMN engine. */
+@Internal
+public final class CmmnModels {
+
+    private CmmnModels() {}
+
+    public static Model of(Origin origin, Case model) {
+        List<Receiver> receivers = new ArrayList<>();
+        if (!isNullOrEmpty(model.getStartEventType())) {
+            receivers.add(extensions(model)
+                    .receiver(model.getId(), extensions(model).startRole(), model.getStartEventType()));
+        }
+        Stage plan = model.getPlanModel();
+        plan.findPlanItemDefinitionsOfType(GenericEventListener.class, true).stream()
+                .filter(listener -> !isNullOrEmpty(listener.getEventType()))
+                .forEach(listener -> receivers.add(receiver(listener)));
+        List<Sender> senders = plan.findPlanItemDefinitionsOfType(SendEventServiceTask.class, true).stream()
+                .map(task -> extensions(task)
+                        .sender(
+                                task.getId(),
+                                task.getEventType(),
+                                extensions(task).attributes("eventInParameter", "target")))
+                .toList();
+        return new Model(origin, true, receivers, senders, rivals(plan));
+    }
+
+    private static Receiver receiver(GenericEventListener listener) {
+        return extensions(listener).receiver(listener.getId(), Receiver.Role.WAITS, listener.getEventType());
+    }
+
+    /** Finds the listeners that subscribe to the same key at the same moment: when a stage becomes active. */
+    private static List<Rivals> rivals(Stage plan) {
+        List<Stage> stages = new ArrayList<>(List.of(plan));
+        stages.addAll(plan.findPlanItemDefinitionsOfType(Stage.class, true));
+        Set<Rivals> rivals = new LinkedHashSet<>();
+        for (Stage stage : stages) {
+            for (List<Receiver> sameKey : WaitKey.shared(listeningAtOnce(stage))) {
+                sameKey.stream().skip(1).forEach(other -> rivals.add(new Rivals(sameKey.get(0), other)));
+            }
+        }
+        return List.copyOf(rivals);
+    }
+
+    private static List<Receiver> listeningAtOnce(Stage stage) {
+        List<Receiver> listening = new ArrayList<>();
+        for (PlanItem item : stage.getPlanItems()) {
+            if (item.getPlanItemDefinition() instanceof GenericEventListener listener
+                    && !isNullOrEmpty(listener.getEventType())
+                    && isNullOrEmpty(listener.getAvailableConditionExpression())) {
+                listening.add(receiver(listener));
+            } else if (item.getPlanItemDefinition() instanceof Stage inner
+                    && item.getEntryCriteria().isEmpty()
+                    && startsOnceByItself(item.getItemControl())
+                    && startsOnceByItself(inner.getDefaultControl())) {
+                listening.addAll(listeningAtOnce(inner));
+            }
+        }
+        return listening;
+    }
+
+    private static boolean startsOnceByItself(@Nullable PlanItemControl control) {
+        return control == null || (control.getManualActivationRule() == null && control.getRepetitionRule() == null);
+    }
+
+    private static Extensions extensions(BaseElement element) {
+        return new Extensions(name -> element.getExtensionElements().getOrDefault(name, List.of()).stream()
+                .map(extension -> new Extensions.Element(
+                        nullToEmpty(extension.getElementText()),
+                        attribute -> nullToEmpty(extension.getAttributeValue(null, attribute))))
+                .toList());
+    }
+}

@@ -1,0 +1,170 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The latest definitions of all tenants, with the lookups that Flowable and the plugin make among them at run time. Immutable. */
+@Internal
+public final class Deployed {
+
+    private final List<Model> models;
+    private final List<ChannelFile> channels;
+    private final Map<String, List<EventFile>> events;
+    private final BinaryOperator<String> fallback;
+    private final Set<String> receivedElsewhere;
+    private final Set<String> systemEvents;
+
+    /**
+     * Indexes the definitions.
+     *
+     * @param fallback given a tenant and a definition's key, returns the tenant whose definition is used if the first has none; the
+     *     same tenant if there is no fallback
+     * @param receivedElsewhere the events that an older version's instance waits for, or that the application's own code consumes
+     */
+    public Deployed(
+            List<Model> models,
+            List<EventFile> events,
+            List<ChannelFile> channels,
+            BinaryOperator<String> fallback,
+            Set<String> receivedElsewhere) {
+        this.models = List.copyOf(models);
+        this.channels = List.copyOf(channels);
+        this.events = events.stream().collect(Collectors.groupingBy(EventFile::key, TreeMap::new, Collectors.toList()));
+        this.fallback = fallback;
+        this.receivedElsewhere = Set.copyOf(receivedElsewhere);
+        this.systemEvents = models.stream()
+                .flatMap(model -> model.senders().stream())
+                .filter(Sender::systemChannel)
+                .map(Sender::eventType)
+                .collect(Collectors.toSet());
+    }
+
+    List<Model> models() {
+        return models;
+    }
+
+    <T extends ChannelFile> Stream<T> channels(Class<T> type) {
+        return channels.stream().filter(type::isInstance).map(type::cast);
+    }
+
+    boolean isReceivedElsewhere(String eventKey) {
+        return receivedElsewhere.contains(eventKey);
+    }
+
+    /** Returns the event definition that a tenant's instance or message uses. */
+    Optional<EventFile> event(String key, String tenantId) {
+        return visible(events.getOrDefault(key, List.of()), EventFile::origin, tenantId)
+                .findFirst();
+    }
+
+    /** Returns the keys of the events that a tenant can use. */
+    List<String> eventKeys(String tenantId) {
+        return events.keySet().stream()
+                .filter(key -> event(key, tenantId).isPresent())
+                .toList();
+    }
+
+    /** Returns the channels that a tenant's send tasks can name, its own before those of the default tenant. */
+    List<ChannelFile> channelsOf(String tenantId) {
+        return visible(channels, ChannelFile::origin, tenantId).toList();
+    }
+
+    private <T> Stream<T> visible(List<T> definitions, Function<T, Origin> origin, String tenantId) {
+        return Stream.concat(
+                definitions.stream().filter(one -> origin.apply(one).tenantId().equals(tenantId)),
+                definitions.stream().filter(one -> standsIn(origin.apply(one), tenantId)));
+    }
+
+    /** Returns whether the definition is the default tenant's, which another tenant falls back to. */
+    boolean standsIn(Origin definition, String tenantId) {
+        return !tenantId.isEmpty()
+                && !definition.tenantId().equals(tenantId)
+                && definition.tenantId().equals(fallback.apply(tenantId, definition.key()));
+    }
+
+    /** Returns the definitions by which a channel may read an event: one for each tenant that its messages can have. */
+    List<EventFile> events(Inbound channel, String key) {
+        String tenant = channel.fixedTenant();
+        Optional<EventFile> own = event(key, Objects.requireNonNullElse(tenant, ""));
+        return tenant != null || (own.isPresent() && !channel.detectsTenant())
+                ? own.stream().toList()
+                : events.getOrDefault(key, List.of());
+    }
+
+    /** Returns the definitions of all events that a channel can read. */
+    List<EventFile> events(Inbound channel) {
+        return events.keySet().stream()
+                .flatMap(key -> events(channel, key).stream())
+                .toList();
+    }
+
+    /** Returns the definition by which a channel reads an event for a model; empty if there is none, or it depends on the message. */
+    Optional<EventFile> event(Inbound channel, String key, Model model) {
+        List<EventFile> candidates = events(channel, key);
+        return candidates.size() == 1 && !channel.detectsTenant()
+                ? Optional.of(candidates.get(0))
+                : event(key, model.tenantId());
+    }
+
+    /** Returns whether a channel's messages can reach a model. Without tenant detection they reach every tenant. */
+    boolean reaches(Inbound channel, Model model) {
+        String tenant = channel.fixedTenant();
+        return tenant == null || tenant.equals(model.tenantId()) || standsIn(model.origin(), tenant);
+    }
+
+    /** Returns the inbound Pub/Sub channels that are meant for a model's tenant. */
+    Stream<Inbound> inboundFor(Model model) {
+        return channels(Inbound.class)
+                .filter(channel -> channel.config().channelEventTenantIdDetection() != null
+                        ? reaches(channel, model)
+                        : isSharedWith(channel.origin(), model));
+    }
+
+    private boolean isSharedWith(Origin channel, Model model) {
+        return channel.tenantId().isEmpty()
+                || channel.tenantId().equals(model.tenantId())
+                || standsIn(channel, model.tenantId())
+                || standsIn(model.origin(), channel.tenantId());
+    }
+
+    /**
+     * Returns the Pub/Sub channels that bring an event to a model: those whose file names the event, or else those that detect events,
+     * unless it may as well come from elsewhere. Channels whose beans decide count as elsewhere.
+     */
+    List<Inbound> sources(String eventKey, Model model) {
+        List<Inbound> candidates = inboundFor(model)
+                .filter(channel ->
+                        !channel.isDecidedByBean() && channel.config().mayBring(eventKey))
+                .toList();
+        List<Inbound> naming =
+                candidates.stream().filter(channel -> channel.names(eventKey)).toList();
+        if (!naming.isEmpty()) {
+            return naming;
+        }
+        return mayComeFromElsewhere(eventKey, model) ? List.of() : candidates;
+    }
+
+    /** Returns whether another type of channel, a bean or a model's own send task may bring the event. */
+    boolean mayComeFromElsewhere(String eventKey, Model model) {
+        return systemEvents.contains(eventKey)
+                || inboundFor(model).anyMatch(Inbound::isDecidedByBean)
+                || otherInboundFor(model)
+                        .anyMatch(other -> other.fixedEvent() == null || eventKey.equals(other.fixedEvent()));
+    }
+
+    /** Returns the inbound channels of other types that are meant for a model's tenant. */
+    Stream<ChannelFile.Other> otherInboundFor(Model model) {
+        return channels(ChannelFile.Other.class)
+                .filter(other -> other.inbound() && isSharedWith(other.origin(), model));
+    }
+}

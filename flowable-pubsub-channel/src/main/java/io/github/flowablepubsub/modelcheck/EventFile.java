@@ -1,0 +1,25 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.Internal;
+import java.util.List;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventregistry.model.EventPayload;
+
+/** A deployed event definition. */
+@Internal
+public record EventFile(Origin origin, EventModel model) {
+
+    String key() {
+        return origin.key();
+    }
+
+    List<String> fields() {
+        return model.getPayload().stream().map(EventPayload::getName).toList();
+    }
+
+    List<String> correlationParameters() {
+        return model.getCorrelationParameters().stream()
+                .map(EventPayload::getName)
+                .toList();
+    }
+}

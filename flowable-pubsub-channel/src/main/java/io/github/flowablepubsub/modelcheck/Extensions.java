@@ -1,0 +1,77 @@
+package io.github.flowablepubsub.modelcheck;
+
+import com.google.common.base.Strings;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The extension elements of a BPMN or CMMN element. Both have the same names, but Flowable has separate classes for them.
+ *
+ * @param byName returns the extension elements of a name
+ */
+record Extensions(Function<String, List<Element>> byName) {
+
+    /**
+     * One extension element.
+     *
+     * @param text empty if it has none
+     * @param attribute returns an attribute's value; empty if it is not set
+     */
+    record Element(String text, UnaryOperator<String> attribute) {}
+
+    boolean has(String name) {
+        return !byName.apply(name).isEmpty();
+    }
+
+    /** Returns the text of the first element of this name; empty if there is none. */
+    String text(String name) {
+        return byName.apply(name).stream().findFirst().map(Element::text).orElse("");
+    }
+
+    /** Returns one attribute of all elements of this name, where it is set. */
+    List<String> attributes(String name, String attribute) {
+        return byName.apply(name).stream()
+                .map(element -> element.attribute().apply(attribute))
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    /** Returns the values of the correlation parameters by name. */
+    Map<String, String> correlation(String name) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Element parameter : byName.apply(name)) {
+            values.put(
+                    parameter.attribute().apply("name"),
+                    Expressions.normalized(parameter.attribute().apply("value")));
+        }
+        return values;
+    }
+
+    /** Describes the element that has these extensions as a receiver of an event. */
+    Receiver receiver(String id, Receiver.Role role, String eventType) {
+        return new Receiver(
+                Strings.nullToEmpty(id),
+                role,
+                eventType,
+                false,
+                correlation("eventCorrelationParameter"),
+                attributes("eventOutParameter", "source"));
+    }
+
+    /** Describes the task that has these extensions as a sender. */
+    Sender sender(String id, String eventType, List<String> inParameters) {
+        return new Sender(
+                Strings.nullToEmpty(id),
+                Strings.nullToEmpty(eventType),
+                text("channelKey"),
+                has("systemChannel"),
+                inParameters);
+    }
+
+    Receiver.Role startRole() {
+        return Receiver.Role.ofStart(text("startEventCorrelationConfiguration"));
+    }
+}

@@ -1,0 +1,41 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.Internal;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What the rules need to know about one process or case. {@link BpmnModels} and {@link CmmnModels} extract it.
+ *
+ * @param rivals the pairs of receivers that can wait for the same event and key at the same time
+ */
+@Internal
+public record Model(
+        Origin origin, boolean isCase, List<Receiver> receivers, List<Sender> senders, List<Rivals> rivals) {
+
+    record Rivals(Receiver first, Receiver second) {}
+
+    String tenantId() {
+        return origin.tenantId();
+    }
+
+    /** Returns the model's kind and key, such as "process order". It is the same for each tenant's version. */
+    String name() {
+        return (isCase ? "case " : "process ") + origin.key();
+    }
+
+    /** Returns a stand-in for a model that can't be parsed. It may receive anything, so that no channel is blamed for it. */
+    public static Model unreadable(Origin origin) {
+        List<Receiver> anything = Stream.of(true, false)
+                .map(plainMessage ->
+                        new Receiver("", Receiver.Role.WAITS, "${unknown}", plainMessage, Map.of(), List.of()))
+                .toList();
+        return new Model(origin, false, anything, List.of(), List.of());
+    }
+
+    /** Returns whether an element receives this event or BPMN message, or an expression decides. */
+    public boolean mayReceive(String name, boolean plainMessage) {
+        return receivers.stream().anyMatch(receiver -> receiver.mayReceive(name, plainMessage));
+    }
+}

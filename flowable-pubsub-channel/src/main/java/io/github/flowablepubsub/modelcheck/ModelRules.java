@@ -1,0 +1,31 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
+import io.github.flowablepubsub.modelcheck.ChannelFile.Outbound;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Applies all rules of the model check. */
+@Internal
+public final class ModelRules {
+
+    private ModelRules() {}
+
+    /** Returns all problems, those of models first. */
+    public static List<Problem> check(Deployed deployed) {
+        return Stream.of(
+                        deployed.models().stream().flatMap(model -> new ReceiverRules(deployed, model).check()),
+                        deployed.models().stream().flatMap(model -> new SenderRules(deployed, model).check()),
+                        new RivalRules(deployed).check(),
+                        deployed.channels(Inbound.class)
+                                .flatMap(channel -> new DeliveryRules(deployed, channel).check()),
+                        deployed.channels(Inbound.class).flatMap(channel -> new OptionRules(deployed, channel).check()),
+                        deployed.channels(Outbound.class)
+                                .flatMap(channel -> new OutboundRules(deployed, channel).check()))
+                .flatMap(Function.identity())
+                .distinct()
+                .toList();
+    }
+}

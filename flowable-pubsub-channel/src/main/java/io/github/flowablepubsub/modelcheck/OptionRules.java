@@ -1,0 +1,208 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
+
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.FieldOption;
+import io.github.flowablepubsub.channel.MappingSettings;
+import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.support.NearMiss;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the events, fields and paths which an inbound channel's options name can exist. */
+record OptionRules(Deployed deployed, Inbound channel) {
+
+    /** The sections of a channel file that have options by event key. */
+    static final List<String> EVENT_SECTIONS = List.of("policy", "mapping", "schema");
+
+    private static final String NO_EFFECT = "The option has no effect.";
+
+    /** Matches a step of a JSON pointer that is written as in JSONPath: {@code items[0]}, {@code items[*]} or {@code *}. */
+    private static final Pattern JSON_PATH_STEP = Pattern.compile("\\[(\\d*|\\*)](?=/|\\.|\\[|$)|/\\*(?=/|$)");
+
+    Stream<Problem> check() {
+        if (channel.config().pipelineDelegateExpression() != null) {
+            return Stream.empty();
+        }
+        List<Problem> problems = new ArrayList<>();
+        MappingSettings mapping = channel.config().mapping();
+        List<EventFile> brought = brought();
+        FieldOption.ofMapping("mapping", mapping)
+                .forEach(option -> field(option, brought).ifPresent(problems::add));
+        if (mapping != null) {
+            new TreeMap<>(mapping.events())
+                    .forEach((key, section) -> FieldOption.ofMapping("mapping.events." + key, section)
+                            .forEach(option ->
+                                    field(option, deployed.events(channel, key)).ifPresent(problems::add)));
+        }
+        if (!channel.isDecidedByBean() && channel.config().payloadExtractorDelegateExpression() == null) {
+            FieldOption.ofKeys(channel.registered().options())
+                    .forEach(option -> field(option, brought).ifPresent(problems::add));
+        }
+        if (!channel.isDecidedByBean()) {
+            EVENT_SECTIONS.forEach(section -> channel.eventSections(section)
+                    .forEach((key, content) ->
+                            event(section + ".events." + key, key, content).ifPresent(problems::add)));
+            brought.stream()
+                    .filter(event -> channel.names(event.key()))
+                    .flatMap(this::notInSchema)
+                    .forEach(problems::add);
+        }
+        pointers().forEach((option, pointer) -> pointer(option, pointer).ifPresent(problems::add));
+        return problems.stream();
+    }
+
+    /** Returns the definitions of the events that the channel may bring. */
+    private List<EventFile> brought() {
+        String only = channel.onlyEvent();
+        return only == null ? deployed.events(channel) : deployed.events(channel, only);
+    }
+
+    /** Reports an option whose field none of the events has. With several events, each may use only some of the options. */
+    private Optional<Problem> field(FieldOption option, List<EventFile> events) {
+        if (events.isEmpty()
+                || events.stream()
+                        .anyMatch(event -> option.appliesTo(event.model().getPayload()))) {
+            return Optional.empty();
+        }
+        String name = option.field();
+        String wanted =
+                (option.correlationParameter() ? "correlation parameter" : "field") + (name == null ? "" : " " + name);
+        boolean oneEvent = events.stream().map(EventFile::key).distinct().count() == 1;
+        List<String> others = events.stream()
+                .flatMap(event -> event.fields().stream())
+                .filter(field -> !field.equals(name))
+                .toList();
+        Problem problem = problem(
+                option.path(),
+                (oneEvent ? "Event " + events.get(0).key() + " has no " : "No deployed event has a ") + wanted + ".",
+                NO_EFFECT,
+                (name == null ? "" : didYouMean(name, others)) + "Correct the option, or add the " + wanted
+                        + " to the event.");
+        boolean eventIsKnown = channel.onlyEvent() != null || option.path().startsWith("mapping.events.");
+        return Optional.of(eventIsKnown ? problem : problem.until(FileKind.EVENT));
+    }
+
+    private Optional<Problem> event(String option, String key, @Nullable Object content) {
+        String only = channel.onlyEvent();
+        if (only != null) {
+            return only.equals(key)
+                    ? Optional.empty()
+                    : Optional.of(problem(
+                            option,
+                            "The channel never brings event " + key + ", only " + only + ".",
+                            NO_EFFECT,
+                            didYouMean(key, List.of(only)) + "Correct the event key, or remove the entry."));
+        }
+        ChannelConfig.BpmnMessageTarget target = channel.config().correlation();
+        List<String> known =
+                deployed.events(channel).stream().map(EventFile::key).toList();
+        if (known.contains(key)
+                || (target != null && target.messageName().equals(key))
+                || isForUndefinedEvent(key, content, known)) {
+            return Optional.empty();
+        }
+        return Optional.of(problem(
+                        option,
+                        "Event " + key + " has no definition.",
+                        NO_EFFECT,
+                        didYouMean(key, known) + "Correct the event key, or deploy the event's .event file.")
+                .until(FileKind.EVENT));
+    }
+
+    /** Returns whether a policy is meant to dispose of the messages of an event that is left undefined on purpose. */
+    private static boolean isForUndefinedEvent(String key, @Nullable Object policy, List<String> known) {
+        return policy instanceof Map<?, ?> options
+                && options.get("parking") instanceof Map<?, ?> parking
+                && (parking.containsKey("onUnknownEvent")
+                        || (parking.containsKey("onNoMatch")
+                                && NearMiss.closest(key, known).isEmpty()));
+    }
+
+    private Stream<Problem> notInSchema(EventFile event) {
+        return event.model().getPayload().stream()
+                .filter(this::isReadFromBody)
+                .map(EventPayload::getName)
+                .filter(field -> !channel.registered().canFill(event.key(), field))
+                .map(field -> problem(
+                        "schema",
+                        "The schema has no value for field " + field + " of event " + event.key() + ".",
+                        "The field is always null.",
+                        "Name the field as the schema does, or set mapping.fields." + field + "."));
+    }
+
+    /** The application's own extractor may read a field of a custom type from anywhere. */
+    private boolean isReadFromBody(EventPayload field) {
+        return !field.isNotForBody()
+                && !field.isFullPayload()
+                && !channel.config().isMetadata(field.getName())
+                && FieldTypes.isStandard(field.getType());
+    }
+
+    /** Returns the channel's JSON pointers by option. */
+    private Map<String, String> pointers() {
+        Map<String, String> pointers = new TreeMap<>();
+        ChannelConfig config = channel.config();
+        if (channel.registered().options().format() == BodyFormat.XML) {
+            return pointers;
+        }
+        if (config.channelEventKeyDetection() != null) {
+            add(
+                    pointers,
+                    "channelEventKeyDetection.jsonPointerExpression",
+                    config.channelEventKeyDetection().jsonPointerExpression());
+        }
+        if (config.channelEventTenantIdDetection() != null) {
+            add(
+                    pointers,
+                    "channelEventTenantIdDetection.jsonPointerExpression",
+                    config.channelEventTenantIdDetection().jsonPointerExpression());
+        }
+        if (config.mapping() != null) {
+            add(pointers, "mapping", config.mapping());
+        }
+        return pointers;
+    }
+
+    private static void add(Map<String, String> pointers, String path, MappingSettings section) {
+        add(pointers, path + ".root", section.root());
+        section.fields().forEach((field, source) -> add(pointers, path + ".fields." + field, source));
+        section.events().forEach((key, event) -> add(pointers, path + ".events." + key, event));
+    }
+
+    private static void add(Map<String, String> pointers, String option, @Nullable String source) {
+        if (source != null && source.startsWith("/")) {
+            pointers.put(option, source);
+        }
+    }
+
+    private Optional<Problem> pointer(String option, String pointer) {
+        if (!JSON_PATH_STEP.matcher(pointer).find()) {
+            return Optional.empty();
+        }
+        String indexed =
+                pointer.replaceAll("/?\\[(\\d+)]\\.?(?=[^/\\[])", "/$1/").replaceAll("/?\\[(\\d+)]", "/$1");
+        return Optional.of(problem(
+                option,
+                "The JSON pointer " + pointer + " takes brackets and * as part of a name.",
+                "The option finds nothing.",
+                JSON_PATH_STEP.matcher(indexed).find()
+                        ? "A pointer selects one value; map the whole array to a field of type json."
+                        : "Write " + indexed + "."));
+    }
+
+    private Problem problem(String option, String problem, String consequence, String fix) {
+        return channel.origin().problem(Code.INEFFECTIVE_OPTION, option, problem, consequence, fix);
+    }
+}

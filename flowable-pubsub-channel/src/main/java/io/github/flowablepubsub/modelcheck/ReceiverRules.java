@@ -1,0 +1,172 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
+
+import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.Receiver.Role;
+import io.github.flowablepubsub.support.NearMiss;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks each element of a model that receives an event from Pub/Sub against the event's definition. */
+record ReceiverRules(Deployed deployed, Model model) {
+
+    private static final String NEVER_MATCHES = "It never matches a message.";
+
+    Stream<Problem> check() {
+        return model.receivers().stream().filter(Receiver::receivesFixedEvent).flatMap(this::check);
+    }
+
+    private Stream<Problem> check(Receiver receiver) {
+        List<Inbound> sources = deployed.sources(receiver.name(), model);
+        if (sources.isEmpty()) {
+            return deployed.event(receiver.name(), model.tenantId()).isPresent()
+                    ? Stream.empty()
+                    : ofNoChannel(receiver);
+        }
+        Inbound channel = sources.get(0);
+        Optional<EventFile> event = deployed.event(channel, receiver.name(), model);
+        if (event.isEmpty()) {
+            // A model of the default tenant may serve tenants that each bring their own definition.
+            boolean ofOtherTenants = !deployed.events(channel, receiver.name()).isEmpty()
+                    && (!channel.detectsTenant() || model.tenantId().isEmpty());
+            return ofOtherTenants ? Stream.empty() : Stream.of(unknownEvent(receiver));
+        }
+        return Stream.of(
+                        missingCorrelation(receiver, event.get(), sources),
+                        receiver.correlation().entrySet().stream()
+                                .flatMap(parameter ->
+                                        correlation(receiver, event.get(), parameter.getKey(), parameter.getValue())),
+                        outParameters(receiver, event.get(), sources))
+                .flatMap(problems -> problems);
+    }
+
+    /** Reports an event that no channel is known to bring and that has no definition, if it can only be meant for Pub/Sub. */
+    private Stream<Problem> ofNoChannel(Receiver receiver) {
+        boolean onlyPubSub = deployed.inboundFor(model).findAny().isPresent()
+                && deployed.otherInboundFor(model).findAny().isEmpty();
+        boolean likePubSubEvent = NearMiss.closest(receiver.name(), knownEvents())
+                .filter(meant -> !deployed.sources(meant, model).isEmpty())
+                .isPresent();
+        boolean reported = (onlyPubSub || likePubSubEvent)
+                && !deployed.mayComeFromElsewhere(receiver.name(), model)
+                && deployed.inboundFor(model).allMatch(channel -> deployed.events(channel, receiver.name())
+                        .isEmpty());
+        return reported ? Stream.of(unknownEvent(receiver)) : Stream.empty();
+    }
+
+    private Problem unknownEvent(Receiver receiver) {
+        List<String> known = knownEvents();
+        Problem problem = problem(
+                Code.UNKNOWN_EVENT,
+                receiver,
+                "Event " + receiver.name() + " has no definition.",
+                receiver.role() == Role.WAITS ? "The instance waits forever." : "No instance is ever started.",
+                didYouMean(receiver.name(), known) + "Correct eventType, or deploy the event's .event file.");
+        // A similar event that nothing receives shows a typo, and not a file that is still to come.
+        boolean typo = NearMiss.closest(receiver.name(), known)
+                .filter(meant -> deployed.models().stream().noneMatch(other -> other.mayReceive(meant, false)))
+                .isPresent();
+        return typo ? problem : problem.until(FileKind.EVENT);
+    }
+
+    private List<String> knownEvents() {
+        return Stream.concat(deployed.eventKeys(model.tenantId()).stream(), deployed.eventKeys("").stream())
+                .distinct()
+                .toList();
+    }
+
+    private Stream<Problem> missingCorrelation(Receiver receiver, EventFile event, List<Inbound> sources) {
+        if (receiver.role() != Role.WAITS
+                || !receiver.correlation().isEmpty()
+                || event.correlationParameters().isEmpty()
+                || sources.stream().anyMatch(channel -> channel.allowsSeveralReceivers(event.key()))) {
+            return Stream.empty();
+        }
+        String parameter = event.correlationParameters().get(0);
+        return Stream.of(problem(
+                Code.MISSING_CORRELATION,
+                receiver,
+                "It waits for event " + event.key() + " without a correlation parameter, although the event has "
+                        + String.join(", ", event.correlationParameters()) + ".",
+                "It takes any order's message.",
+                "Add <flowable:" + (isReply(receiver) ? "triggerEvent" : "event") + "CorrelationParameter name=\""
+                        + parameter + "\" value=\"${" + parameter + "}\"/>."));
+    }
+
+    private boolean isReply(Receiver receiver) {
+        return model.senders().stream().anyMatch(sender -> sender.id().equals(receiver.id()));
+    }
+
+    private Stream<Problem> correlation(Receiver receiver, EventFile event, String name, String value) {
+        if (!event.correlationParameters().contains(name)) {
+            return Stream.of(unknownParameter(receiver, event, name));
+        } else if (receiver.role() == Role.STARTS_ON_REQUEST) {
+            return Stream.empty(); // the application supplies the values
+        } else if (Expressions.isExpression(value)) {
+            return receiver.role() == Role.WAITS
+                    ? Stream.empty()
+                    : constant(
+                            receiver,
+                            "The value of " + name + " is the text \"" + value
+                                    + "\", because a start event evaluates no expression.",
+                            "Remove the correlation parameter, or give it a constant value.");
+        } else if (receiver.correlation().values().stream().allMatch(String::isEmpty)) {
+            return constant(receiver, "Correlation parameter " + name + " has no value.", fix(receiver, name));
+        } else if (!value.isEmpty() && Expressions.looksForgotten(name, value)) {
+            return constant(
+                    receiver,
+                    "The value of " + name + " is the text \"" + value + "\", not a variable.",
+                    fix(receiver, Expressions.bare(value)));
+        }
+        return Stream.empty();
+    }
+
+    private static String fix(Receiver receiver, String variable) {
+        return receiver.role() == Role.WAITS
+                ? "Write value=\"${" + variable + "}\"."
+                : "Remove the correlation parameter to start an instance for any value.";
+    }
+
+    private Stream<Problem> constant(Receiver receiver, String problem, String fix) {
+        return Stream.of(problem(Code.CONSTANT_CORRELATION_VALUE, receiver, problem, NEVER_MATCHES, fix));
+    }
+
+    private Problem unknownParameter(Receiver receiver, EventFile event, String name) {
+        String file = event.origin().file();
+        return event.fields().contains(name)
+                ? problem(
+                        Code.UNKNOWN_CORRELATION_PARAMETER,
+                        receiver,
+                        "Field " + name + " of event " + event.key() + " is not marked as a correlation parameter.",
+                        NEVER_MATCHES,
+                        "Set \"correlationParameter\": true on it in " + file + ".")
+                : problem(
+                        Code.UNKNOWN_CORRELATION_PARAMETER,
+                        receiver,
+                        "Event " + event.key() + " has no correlation parameter " + name + ".",
+                        NEVER_MATCHES,
+                        didYouMean(name, event.fields()) + "Correct the name, or add the parameter to " + file + ".");
+    }
+
+    private Stream<Problem> outParameters(Receiver receiver, EventFile event, List<Inbound> sources) {
+        if (sources.stream().anyMatch(channel -> channel.config().payloadExtractorDelegateExpression() != null)) {
+            return Stream.empty(); // the bean may add fields
+        }
+        return receiver.outParameters().stream()
+                .filter(field -> !event.fields().contains(field))
+                .map(field -> problem(
+                        Code.UNKNOWN_FIELD,
+                        receiver,
+                        "An out parameter reads field " + field + ", which event " + event.key() + " does not have.",
+                        "The variable is set to null.",
+                        didYouMean(Expressions.bare(field), event.fields()) + "Correct its source, or add the field to "
+                                + event.origin().file() + "."));
+    }
+
+    private Problem problem(Code code, Receiver receiver, String problem, String consequence, String fix) {
+        return model.origin().problem(code, receiver.id(), problem, consequence, fix);
+    }
+}

@@ -1,0 +1,21 @@
+package io.github.flowablepubsub.modelcheck;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A task of a process or case that sends an event.
+ *
+ * @param channelKey as written: keys separated by commas, an expression, or empty
+ * @param systemChannel whether it also passes the event to this engine's own receivers
+ * @param inParameters the event fields that it fills
+ */
+record Sender(String id, String eventType, String channelKey, boolean systemChannel, List<String> inParameters) {
+
+    /** Returns the keys of the channels; empty if an expression decides. Flowable does not trim them. */
+    List<String> channelKeys() {
+        return channelKey.isEmpty() || Expressions.isExpression(channelKey)
+                ? List.of()
+                : Stream.of(channelKey.split(",")).toList();
+    }
+}
