@@ -521,6 +521,8 @@
                 <include>**/inbox/Subscription.java</include>
                 <include>**/inbox/WaitingInstance.java</include>
                 <include>**/mirror/MirrorSettings.java</include>
+                <include>**/modelcheck/ModelCheckMode.java</include>
+                <include>**/modelcheck/ModelFinding.java</include>
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
                 <include>**/operations/FailedJob.java</include>
@@ -541,6 +543,7 @@
                 <include>**/relay/RepairResult.java</include>
                 <include>**/server/HttpPublishing.java</include>
                 <include>**/server/MessageOutcome.java</include>
+                <include>**/server/ModelAssertions.java</include>
                 <include>**/server/PubSubExtension.java</include>
                 <include>**/server/PubSubServer.java</include>
                 <include>**/server/PubSubTopic.java</include>

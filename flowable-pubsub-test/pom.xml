@@ -39,6 +39,13 @@
       <artifactId>spring-context</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For ModelAssertions. -->
+    <dependency>
+      <groupId>org.flowable</groupId>
+      <artifactId>flowable-engine</artifactId>
+      <version>${flowable.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For PubSubExtension. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -267,6 +267,11 @@ public class Correlator {
                 .toList();
     }
 
+    /** Returns whether the application's own code consumes events, so that a message needs no receiver in a model. */
+    public boolean hasAppConsumers() {
+        return !appConsumers().isEmpty();
+    }
+
     /**
      * Passes the event to all of the application's consumers. Returns whether one handled it, so that it needs no other
      * receiver.

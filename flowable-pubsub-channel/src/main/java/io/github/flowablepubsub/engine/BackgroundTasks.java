@@ -3,6 +3,8 @@ package io.github.flowablepubsub.engine;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.deployments.ModelCheck;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.retention.Retention;
 import io.github.flowablepubsub.store.DatabaseFailures;
@@ -74,6 +76,10 @@ final class BackgroundTasks {
         every(wholePass, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(wholePass, "summarize the log", node.delivery.reporter()::summarize);
 
+        if (settings.modelCheckMode != ModelCheckMode.OFF) {
+            every(ModelCheck.TICK, "check the models after a deployment", node.modelCheck::checkIfDue);
+            every(ModelCheck.POLL_INTERVAL, "look for models that other nodes have deployed", node.modelCheck::poll);
+        }
         if (settings.retentionEnabled) {
             Retention retention = new Retention(node.transactions, settings.archiveHooks);
             ChannelPolicy undeployed =

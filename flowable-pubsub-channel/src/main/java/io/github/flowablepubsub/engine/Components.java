@@ -14,6 +14,7 @@ import io.github.flowablepubsub.delivery.DeliveryReporter;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.delivery.Rekeying;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
+import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
@@ -39,6 +40,7 @@ import io.github.flowablepubsub.support.Threads;
 import io.github.flowablepubsub.wakeup.DoubleSubscriptions;
 import io.github.flowablepubsub.wakeup.WakeUps;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -81,6 +83,7 @@ final class Components {
     final ConsumerPauses consumerPauses;
     final ConsumerManager consumers;
 
+    final ModelCheck modelCheck;
     final PubSubInboxService inbox;
     final InstanceMonitor monitor;
     final TableState table;
@@ -142,6 +145,13 @@ final class Components {
         channels.addListener(consumers);
 
         // Operating
+        modelCheck = new ModelCheck(
+                engine,
+                registry,
+                delivery.correlator()::hasAppConsumers,
+                settings.modelCheckMode,
+                settings.ignoredFindings,
+                InstantSource.system());
         inbox = new PubSubInboxService(
                 transactions,
                 channels,
@@ -154,7 +164,8 @@ final class Components {
                         relay::offerRepaired),
                 new MessageEditor(channels, reader, delivery.correlator(), store),
                 paused,
-                new EngineInstanceQueries(transactions, channels));
+                new EngineInstanceQueries(transactions, channels),
+                modelCheck);
         monitor = new InstanceMonitor(transactions, channels, events);
         table = new TableState(transactions, inbox::inboundChannels, TableState.PERIOD, scheduler);
     }

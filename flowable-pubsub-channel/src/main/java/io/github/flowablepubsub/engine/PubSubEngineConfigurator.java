@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.PubSubChannelValidator;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
 import io.github.flowablepubsub.events.EngineListeners;
+import io.github.flowablepubsub.deployments.DeploymentSignal;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.publisher.PublishingAdapter;
 import io.github.flowablepubsub.publisher.SendEventJobHandler;
@@ -212,12 +213,19 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                 List<Deployer> deployers = new ArrayList<>(manager.getDeployers());
                 deployers.add(0, validator);
                 deployers.add(PubSubEngineConfigurator.this::tellOfEvents);
+                deployers.add(PubSubEngineConfigurator.this::tellModelCheck);
                 manager.setDeployers(deployers);
             }
 
             @Override
             public void onEngineClosed(Engine engine) {}
         });
+    }
+
+    private void tellModelCheck(EventDeploymentEntity deployment) {
+        if (deployment.isNew()) {
+            AfterCommit.run(() -> tell(PubSubRuntime::modelsDeployed));
+        }
     }
 
     private void tellOfEvents(EventDeploymentEntity deployment) {
@@ -266,8 +274,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
     }
 
-    /** Listens for new event subscriptions of an engine, once per dispatcher, because engines may share one. */
+    /** Listens for an engine's deployments and new event subscriptions; for those once per dispatcher, because engines may share one. */
     private void listenTo(AbstractEngineConfiguration engine) {
+        new DeploymentSignal(() -> tell(PubSubRuntime::modelsDeployed)).addTo(engine);
         FlowableEventDispatcher dispatcher = engine.getEventDispatcher();
         if (runtime != null && dispatcher != null && dispatchers.add(dispatcher)) {
             dispatcher.addEventListener(

@@ -66,9 +66,13 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /**
      * Starts consuming and delivering; does nothing if the plugin runs. Call it when the engine is ready. It does not wait for Pub/Sub. If
      * the deployed channels can't be read, another thread tries again every 5 seconds.
+     *
+     * @throws org.flowable.common.engine.api.FlowableException if the {@linkplain PubSubSettings#setModelCheckMode model check} is to stop
+     *     the start, and has findings; nothing is consumed then
      */
     public synchronized void start() {
         if (tasks == null) {
+            node.modelCheck.checkAtStart();
             BackgroundTasks started = new BackgroundTasks(node.scheduler);
             tasks = started;
             BypassedExtensions.warn(registry);
@@ -181,5 +185,9 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     void channelsChanged() {
         channels.refreshSoon();
+    }
+
+    void modelsDeployed() {
+        node.modelCheck.deployed();
     }
 }

@@ -10,6 +10,8 @@ import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.StoreHook;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,8 @@ public final class PubSubSettings extends DeprecatedSettings {
     Duration auditRetention = Duration.ofDays(365);
     boolean showPayload;
     long maxMessageMemory;
+    ModelCheckMode modelCheckMode = ModelCheckMode.WARN;
+    IgnoredFindings ignoredFindings = IgnoredFindings.NONE;
 
     @Nullable
     String consoleUrl;
@@ -114,6 +118,27 @@ public final class PubSubSettings extends DeprecatedSettings {
      */
     public PubSubSettings setAutoStart(boolean autoStart) {
         this.autoStart = autoStart;
+        return this;
+    }
+
+    /**
+     * Sets what the model check does with its findings; {@link ModelCheckMode#WARN} by default. With {@link ModelCheckMode#FAIL}, switch
+     * {@link #setAutoStart} off and start the plugin after you have deployed: otherwise a stored mistake stops the engine before you can
+     * deploy its fix.
+     */
+    public PubSubSettings setModelCheckMode(ModelCheckMode mode) {
+        this.modelCheckMode = mode;
+        return this;
+    }
+
+    /**
+     * Sets the findings of the model check that are intended; none by default.
+     *
+     * @param entries each {@code CODE:element}, or {@code CODE:definitionKey/element} for one model or channel only
+     * @throws IllegalArgumentException if an entry has an unknown code or no element
+     */
+    public PubSubSettings setModelCheckIgnore(List<String> entries) {
+        this.ignoredFindings = IgnoredFindings.parse(entries);
         return this;
     }
 

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import com.google.common.base.CharMatcher;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.store.InboxTransactions;
@@ -72,6 +74,7 @@ public final class PubSubInboxService {
     private final MessageEditor editor;
     private final ChannelControl control;
     private final InstanceQueries instances;
+    private final ModelCheck modelCheck;
 
     /** Creates the service. Not API: applications get it from {@code PubSubRuntime.inbox()}. */
     public PubSubInboxService(
@@ -80,13 +83,31 @@ public final class PubSubInboxService {
             MessageRepair repair,
             MessageEditor editor,
             PausedChannels paused,
-            InstanceQueries instances) {
+            InstanceQueries instances,
+            ModelCheck modelCheck) {
         this.transactions = transactions;
         this.channels = channels;
         this.repair = repair;
         this.editor = editor;
         this.control = new ChannelControl(transactions, channels, paused);
         this.instances = instances;
+        this.modelCheck = modelCheck;
+    }
+
+    /**
+     * Returns the findings of the model check as the log, health and the console report them. They follow a deployment on this node by
+     * about 5 seconds, and one on another node within a minute. Empty if the check is off. Never blocks.
+     */
+    public List<ModelFinding> modelFindings() {
+        return modelCheck.findings();
+    }
+
+    /**
+     * Checks now that the deployed channels, events and models fit together, and returns the findings that are not ignored. It takes the
+     * deployment as complete, runs even if the check is off, and logs nothing.
+     */
+    public List<ModelFinding> checkModels() {
+        return modelCheck.checkNow();
     }
 
     /**

@@ -46,15 +46,20 @@ class ArchitectureTest {
             delivery -> pipeline
             delivery -> store
             delivery -> support
+            deployments -> channel
+            deployments -> modelcheck
+            deployments -> store
             engine -> capacity
             engine -> channel
             engine -> connection
             engine -> correlation
             engine -> delivery
+            engine -> deployments
             engine -> events
             engine -> inbox
             engine -> instances
             engine -> mirror
+            engine -> modelcheck
             engine -> operations
             engine -> pipeline
             engine -> publisher
@@ -73,11 +78,17 @@ class ArchitectureTest {
             instances -> operations
             instances -> store
             instances -> support
+            modelcheck -> channel
+            modelcheck -> inbox
+            modelcheck -> reading
+            modelcheck -> support
             operations -> channel
             operations -> correlation
             operations -> delivery
+            operations -> deployments
             operations -> events
             operations -> inbox
+            operations -> modelcheck
             operations -> pipeline
             operations -> relay
             operations -> store

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class Node implements AutoCloseable {
     public static PubSubSettings settings(String pubsubEndpoint) {
         return new PubSubSettings()
                 .setConnection(PubSubConnection.toEmulator("sample", pubsubEndpoint))
+                // Most tests deploy incomplete models on purpose, and many read the log.
+                .setModelCheckMode(ModelCheckMode.OFF)
                 .setSweepInterval(Duration.ofSeconds(1));
     }
 

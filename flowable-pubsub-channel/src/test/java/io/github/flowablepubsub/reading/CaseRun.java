@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.task.api.Task;
 
@@ -34,6 +35,9 @@ final class CaseRun implements AutoCloseable {
     private final LogLines log = new LogLines();
     private final Map<String, String> instanceNames = new HashMap<>();
     private final List<String> refusal = new ArrayList<>();
+
+    /** The model check is asked directly, which spares each case the pause after its deployment. */
+    private final List<String> findings = new ArrayList<>();
 
     CaseRun(Lab lab, CaseFolder folder) {
         this.lab = lab;
@@ -57,16 +61,16 @@ final class CaseRun implements AutoCloseable {
         }
 
         Duration wait = Duration.ofSeconds(expected.path("wait").asInt(DEFAULT_WAIT_SECONDS));
-        Duration quiet = outcome.has("quiet") && expected.has("wait") ? wait : Duration.ZERO;
-        await().pollDelay(quiet)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
-                .atMost(wait.plus(quiet))
+                .atMost(wait)
                 .untilAsserted(() -> check(outcome));
     }
 
     private void deploy() throws IOException {
         try {
             lab.node.deployEvents(folder.definitions()).deployProcess(folder.process());
+            lab.node.pubsub.inbox().checkModels().forEach(finding -> findings.add(finding.toString()));
         } catch (RuntimeException e) {
             Causes.chain(e).forEach(cause -> refusal.add(String.valueOf(cause.getMessage())));
         }
@@ -150,8 +154,9 @@ final class CaseRun implements AutoCloseable {
     }
 
     private List<String> warnings() {
-        return log.all().stream()
-                .filter(line -> line.startsWith("WARN") || line.startsWith("ERROR"))
+        return Stream.concat(
+                        findings.stream(),
+                        log.all().stream().filter(line -> line.startsWith("WARN") || line.startsWith("ERROR")))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.TableState;
@@ -33,6 +34,8 @@ final class PubSubHealth {
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+    private static final int MAX_FINDINGS = 20;
 
     private final PubSubRuntime runtime;
     private final HealthProperties settings;
@@ -67,6 +70,13 @@ final class PubSubHealth {
                 "outboundChannels",
                 instances.outbound().stream().map(Responses::fields).toList());
         orderWarnings(instances).forEach(warning -> warnings.put(warning, UP));
+        List<ModelFinding> findings = runtime.inbox().modelFindings();
+        if (!findings.isEmpty()) {
+            details.put(
+                    "modelFindings",
+                    findings.stream().limit(MAX_FINDINGS).map(Responses::fields).toList());
+            warnings.put("model check findings: " + findings.size() + ". The first is " + findings.get(0), UP);
+        }
         if (consoleUrl != null) {
             details.put("console", consoleUrl);
         }

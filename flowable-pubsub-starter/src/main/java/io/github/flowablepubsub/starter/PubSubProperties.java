@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.springframework.util.unit.DataSize;
  * @param credentialsBean name of the CredentialsProvider or Credentials bean for channels that name none; "none" for no bean
  * @param embedded local mode
  * @param autoCreate creating topics and subscriptions in an emulator
+ * @param modelCheck checking that channels, events and models fit together
  */
 @ConfigurationProperties(prefix = "flowable.pubsub", ignoreUnknownFields = false)
 public record PubSubProperties(
@@ -54,11 +56,50 @@ public record PubSubProperties(
         @Nullable DataSize maxMessageMemory,
         @Nullable String credentialsBean,
         @DefaultValue Embedded embedded,
-        @DefaultValue AutoCreate autoCreate) {
+        @DefaultValue AutoCreate autoCreate,
+        @DefaultValue ModelCheck modelCheck) {
 
     /** Creates the properties from all values. Spring Boot binds through this constructor. */
     @ConstructorBinding
     public PubSubProperties {}
+
+    /** Creates the properties with a model check that only warns. */
+    public PubSubProperties(
+            boolean enabled,
+            @Nullable String projectId,
+            @Nullable String emulatorHost,
+            @Nullable String endpoint,
+            Duration stopTimeout,
+            Subscriber subscriber,
+            Relay relay,
+            Retention retention,
+            Admin admin,
+            HealthProperties health,
+            Map<String, String> policy,
+            Map<String, String> consumer,
+            @Nullable DataSize maxMessageMemory,
+            @Nullable String credentialsBean,
+            Embedded embedded,
+            AutoCreate autoCreate) {
+        this(
+                enabled,
+                projectId,
+                emulatorHost,
+                endpoint,
+                stopTimeout,
+                subscriber,
+                relay,
+                retention,
+                admin,
+                health,
+                policy,
+                consumer,
+                maxMessageMemory,
+                credentialsBean,
+                embedded,
+                autoCreate,
+                new ModelCheck(ModelCheckMode.WARN, List.of()));
+    }
 
     /**
      * Creates the properties with the default memory limit and credentials, and without local mode or auto-creation.
@@ -119,6 +160,8 @@ public record PubSubProperties(
                 .setAuditRetention(retention.audit())
                 .setShowPayload(admin.showPayload())
                 .setConsoleUrl(admin.consoleUrl())
+                .setModelCheckMode(modelCheck.mode())
+                .setModelCheckIgnore(modelCheck.ignore())
                 .setChannelDefaults(channelDefaults);
     }
 
@@ -234,4 +277,12 @@ public record PubSubProperties(
      * @param topics topic of each created subscription; by default its name without -sub or -subscription
      */
     public record AutoCreate(@DefaultValue("false") boolean enabled, @DefaultValue Map<String, String> topics) {}
+
+    /**
+     * The properties {@code flowable.pubsub.model-check.*}: the check that channels, events and models fit together.
+     *
+     * @param mode warn reports findings, fail also stops the start, off checks nothing
+     * @param ignore intended findings, each as CODE:element or CODE:definitionKey/element
+     */
+    public record ModelCheck(@DefaultValue("warn") ModelCheckMode mode, @DefaultValue List<String> ignore) {}
 }

@@ -125,7 +125,8 @@ public class InboxEndpoint {
      * Returns one message with its explanation, an overview, or a file of the console.
      *
      * @param what a row id; {@code groups} for counts by channel, state and reason; {@code day} for the last day's
-     *     counts by hour; {@code channels} for this node's channels; {@code session} for the user's permissions;
+     *     counts by hour; {@code channels} for this node's channels; {@code findings} for those of the model check;
+     *     {@code session} for the user's permissions;
      *     {@code console} for the page
      */
     @ReadOperation
@@ -138,6 +139,7 @@ public class InboxEndpoint {
             case "groups" -> Responses.ok(InboxViews.groups(service.groups()));
             case "day" -> Responses.ok(new InboxViews.Day(service.lastDay()));
             case "channels" -> Responses.ok(channels.list(SessionResource.user(login)));
+            case "findings" -> Responses.ok(new InboxViews.Findings(service.modelFindings()));
             case "session" -> Responses.ok(session.of(login));
             default -> messages.details(InboxParameters.id(what));
         };

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.InboxPage;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -60,6 +61,8 @@ record InboxViews(boolean showPayload) {
             OffsetDateTime oldest,
             long newest,
             @Nullable String advice) {}
+
+    record Findings(List<ModelFinding> findings) {}
 
     record Day(List<InboxGroups.Hour> hours) {}
 

@@ -1,0 +1,33 @@
+package io.github.flowablepubsub.deployments;
+
+import io.github.flowablepubsub.modelcheck.FileKind;
+import io.github.flowablepubsub.modelcheck.Origin;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest version of a deployed process, case, event or channel, not yet parsed.
+ *
+ * @param id changes with each deployment
+ * @param parser loads it through its engine
+ * @param <T> what the model check makes of it
+ */
+record Definition<T>(FileKind kind, String id, Origin origin, Function<Origin, T> parser) {
+
+    /** Identifies one version of a definition across all engines. */
+    record Version(FileKind kind, String id) {}
+
+    Version version() {
+        return new Version(kind, id);
+    }
+
+    /** Identifies a definition. Spring's auto-deployment names resources by their full path, of which only the last part is kept. */
+    static Origin origin(@Nullable String resource, @Nullable String tenantId, String key) {
+        String path = Objects.requireNonNullElse(resource, key);
+        return new Origin(
+                path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1),
+                Objects.requireNonNullElse(tenantId, ""),
+                key);
+    }
+}

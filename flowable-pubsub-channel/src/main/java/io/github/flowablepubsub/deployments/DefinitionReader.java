@@ -1,0 +1,221 @@
+package io.github.flowablepubsub.deployments;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.deployments.Definition.Version;
+import io.github.flowablepubsub.modelcheck.BpmnModels;
+import io.github.flowablepubsub.modelcheck.ChannelFile;
+import io.github.flowablepubsub.modelcheck.Deployed;
+import io.github.flowablepubsub.modelcheck.EventFile;
+import io.github.flowablepubsub.modelcheck.FileKind;
+import io.github.flowablepubsub.modelcheck.Model;
+import io.github.flowablepubsub.modelcheck.Origin;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.common.engine.api.scope.ScopeTypes;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.common.engine.impl.util.IoUtil;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.api.ChannelDefinition;
+import org.flowable.eventregistry.api.EventDefinition;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.model.ChannelModel;
+import org.flowable.eventsubscription.api.EventSubscriptionQuery;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the latest definitions of all engines and tenants. Each is parsed once. Not thread safe. */
+final class DefinitionReader {
+
+    private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
+
+    /** The latest definitions, not yet parsed. */
+    record Listing(
+            boolean usesPubSub,
+            List<Definition<ChannelFile>> channels,
+            List<Definition<EventFile>> events,
+            List<Definition<Model>> models) {
+
+        Set<Version> versions() {
+            return Stream.<List<? extends Definition<?>>>of(channels, events, models)
+                    .flatMap(List::stream)
+                    .map(Definition::version)
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    private final ProcessEngineConfigurationImpl engine;
+    private final EventRegistryEngineConfiguration registry;
+    private final BooleanSupplier hasAppConsumers;
+
+    /** Empty for a definition that can't be parsed. */
+    private final Map<Version, Optional<?>> parsed = new HashMap<>();
+
+    DefinitionReader(
+            ProcessEngineConfigurationImpl engine,
+            EventRegistryEngineConfiguration registry,
+            BooleanSupplier hasAppConsumers) {
+        this.engine = engine;
+        this.registry = registry;
+        this.hasAppConsumers = hasAppConsumers;
+    }
+
+    /** Queries which definitions are deployed, without parsing them. */
+    Listing list() {
+        EventRepositoryService repository = registry.getEventRepositoryService();
+        List<ChannelDefinition> channels = repository
+                .createChannelDefinitionQuery()
+                .latestVersion()
+                .orderByChannelDefinitionKey()
+                .asc()
+                .list();
+
+        List<Definition<Model>> models = new ArrayList<>(processes());
+        Object cmmn = engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        if (cmmn != null) {
+            models.addAll(CaseDefinitions.latest(cmmn));
+        }
+        return new Listing(
+                channels.stream().anyMatch(DefinitionReader::isPubSub),
+                channels.stream()
+                        .map(found -> new Definition<ChannelFile>(
+                                FileKind.CHANNEL,
+                                found.getId(),
+                                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
+                                origin -> channel(found, origin)))
+                        .toList(),
+                repository.createEventDefinitionQuery().latestVersion().list().stream()
+                        .map(found -> new Definition<EventFile>(
+                                FileKind.EVENT,
+                                found.getId(),
+                                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
+                                origin -> event(found, origin)))
+                        .toList(),
+                models);
+    }
+
+    private List<Definition<Model>> processes() {
+        RepositoryService repository = engine.getRepositoryService();
+        return repository
+                .createProcessDefinitionQuery()
+                .latestVersion()
+                .orderByProcessDefinitionKey()
+                .asc()
+                .list()
+                .stream()
+                .map(found -> new Definition<Model>(
+                        FileKind.MODEL,
+                        found.getId(),
+                        Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
+                        origin -> BpmnModels.of(
+                                origin, repository.getBpmnModel(found.getId()).getProcessById(found.getKey()))))
+                .toList();
+    }
+
+    private static boolean isPubSub(ChannelDefinition channel) {
+        return PubSubInboundChannelModel.TYPE.equals(channel.getImplementation());
+    }
+
+    /** Parses the file itself: loading it through Flowable would also start the other channels of its deployment on this node. */
+    private EventFile event(EventDefinition definition, Origin origin) {
+        String file = text(registry.getEventRepositoryService().getEventDefinitionResource(definition.getId()));
+        return new EventFile(origin, registry.getEventJsonConverter().convertToEventModel(file));
+    }
+
+    private ChannelFile channel(ChannelDefinition definition, Origin origin) {
+        EventRepositoryService repository = registry.getEventRepositoryService();
+        ChannelModel model = isPubSub(definition)
+                ? repository.getChannelModelById(definition.getId())
+                : registry.getChannelJsonConverter()
+                        .convertToChannelModel(text(repository.getChannelDefinitionResource(definition.getId())));
+        return ChannelFile.of(origin, model);
+    }
+
+    private static String text(InputStream resource) {
+        return new String(IoUtil.readInputStream(resource, "definition"), StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Parses the listed definitions.
+     *
+     * @throws RuntimeException if the database is unavailable
+     */
+    Deployed read(Listing listing) {
+        parsed.keySet().retainAll(listing.versions());
+        List<ChannelFile> channels = listing.channels().stream()
+                .map(channel -> parse(channel).orElseGet(() -> new ChannelFile.Other(channel.origin(), true, null)))
+                .toList();
+        List<EventFile> events = listing.events().stream()
+                .flatMap(event -> parse(event).stream())
+                .toList();
+        List<Model> models = listing.models().stream()
+                .map(model -> parse(model).orElseGet(() -> Model.unreadable(model.origin())))
+                .toList();
+        return new Deployed(models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models));
+    }
+
+    @SuppressWarnings("unchecked") // a version always has the same parser
+    private <T> Optional<T> parse(Definition<T> definition) {
+        return (Optional<T>) parsed.computeIfAbsent(definition.version(), version -> {
+            try {
+                return Optional.of(definition.parser().apply(definition.origin()));
+            } catch (RuntimeException e) {
+                if (DatabaseFailures.isDatabasesFault(e)) {
+                    throw e;
+                }
+                log.debug(
+                        "The model check leaves out {}, which is undeployed or can't be parsed",
+                        definition.origin(),
+                        e);
+                return Optional.empty();
+            }
+        });
+    }
+
+    private String fallbackTenant(String tenantId, String key) {
+        return registry.isFallbackToDefaultTenant()
+                ? Strings.nullToEmpty(
+                        registry.getDefaultTenantProvider().getDefaultTenant(tenantId, ScopeTypes.EVENT_REGISTRY, key))
+                : tenantId;
+    }
+
+    /** Returns the channels' fixed events and BPMN messages that have a receiver although no latest model has one. */
+    private Set<String> receivedElsewhere(List<ChannelFile> channels, List<Model> models) {
+        Set<String> received = new HashSet<>();
+        for (ChannelFile channel : channels) {
+            if (channel instanceof ChannelFile.Inbound inbound) {
+                ChannelConfig.BpmnMessageTarget target = inbound.config().correlation();
+                String name = target == null ? inbound.onlyEvent() : target.messageName();
+                boolean plain = target != null;
+                if (name != null
+                        && (hasAppConsumers.getAsBoolean()
+                                || (models.stream().noneMatch(model -> model.mayReceive(name, plain))
+                                        && isSubscribed(name, plain)))) {
+                    received.add(name);
+                }
+            }
+        }
+        return received;
+    }
+
+    private boolean isSubscribed(String name, boolean plainMessage) {
+        EventSubscriptionQuery query = engine.getRuntimeService().createEventSubscriptionQuery();
+        return !(plainMessage ? query.eventType("message").eventName(name) : query.eventType(name))
+                .listPage(0, 1)
+                .isEmpty();
+    }
+}

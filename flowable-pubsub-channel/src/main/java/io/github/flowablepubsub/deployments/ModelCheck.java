@@ -1,0 +1,157 @@
+package io.github.flowablepubsub.deployments;
+
+import com.google.common.collect.Sets;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.deployments.Definition.Version;
+import io.github.flowablepubsub.deployments.DefinitionReader.Listing;
+import io.github.flowablepubsub.modelcheck.FileKind;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.modelcheck.ModelRules;
+import io.github.flowablepubsub.modelcheck.Problem;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks at start-up and after each deployment that channels, events and models fit together, and keeps the findings. Thread safe. */
+@Internal
+public final class ModelCheck {
+
+    /** How often {@link #checkIfDue} is called. It queries nothing unless a check is due. */
+    public static final Duration TICK = Duration.ofMillis(500);
+
+    /** How often {@link #poll} is called. */
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
+
+    private final DefinitionReader reader;
+    private final ModelCheckMode mode;
+    private final IgnoredFindings ignored;
+    private final InstantSource clock;
+    private final CheckSchedule schedule = new CheckSchedule();
+    private final ReportedFindings findings = new ReportedFindings();
+
+    /** What the last check has seen. */
+    private Set<Version> checked = Set.of();
+
+    /**
+     * Creates the check, which does nothing by itself.
+     *
+     * @param hasAppConsumers tells whether the application's own code consumes events
+     */
+    public ModelCheck(
+            ProcessEngineConfigurationImpl engine,
+            EventRegistryEngineConfiguration registry,
+            BooleanSupplier hasAppConsumers,
+            ModelCheckMode mode,
+            IgnoredFindings ignored,
+            InstantSource clock) {
+        this.reader = new DefinitionReader(engine, registry, hasAppConsumers);
+        this.mode = mode;
+        this.ignored = ignored;
+        this.clock = clock;
+    }
+
+    /**
+     * Checks what is deployed when the plugin starts.
+     *
+     * @throws FlowableException in the mode {@code FAIL}, if there are findings or the definitions can't be read
+     */
+    public synchronized void checkAtStart() {
+        if (mode == ModelCheckMode.OFF) {
+            return;
+        }
+        schedule.clear();
+        try {
+            check(reader.list());
+        } catch (RuntimeException e) {
+            if (mode == ModelCheckMode.FAIL) {
+                throw new FlowableException("The model check can't read the deployed definitions", e);
+            }
+            log.warn("Can't check the models; trying again in {}: {}", POLL_INTERVAL, DatabaseFailures.summary(e));
+        }
+        if (mode == ModelCheckMode.FAIL && !findings.all().isEmpty()) {
+            throw new FlowableException(
+                    findings.all().stream()
+                            .map(ModelCheck::describe)
+                            .collect(
+                                    Collectors.joining(
+                                            "\n - ",
+                                            "The deployed models do not fit together, and flowable.pubsub.model-check.mode is fail:\n - ",
+                                            "\nA file that was renamed or deleted stays deployed until you undeploy it. See docs/model-check.md")));
+        }
+    }
+
+    /** Notes that this node has deployed or undeployed something. Never blocks. */
+    public void deployed() {
+        schedule.deployed(clock.instant());
+    }
+
+    /** Checks the models if deployments have paused. If that fails, the next {@link #poll} repeats it. */
+    public void checkIfDue() {
+        if (schedule.takeIfDue(clock.instant())) {
+            synchronized (this) {
+                Listing listing = reader.list();
+                if (!schedule.isPending()) { // otherwise the listing may show a part of the next deployment
+                    check(listing);
+                }
+            }
+        }
+    }
+
+    /** Finds the deployments of other nodes, and reports the findings of a deployment that has stayed half done. */
+    public synchronized void poll() {
+        if (schedule.isPending()) {
+            return;
+        }
+        Listing listing = reader.list();
+        if (!listing.versions().equals(checked)) {
+            deployed();
+        } else if (findings.holdsAnyBack()) {
+            check(listing);
+        }
+    }
+
+    private void check(Listing listing) {
+        Set<Version> versions = listing.versions();
+        Set<FileKind> deployedKinds =
+                Sets.difference(versions, checked).stream().map(Version::kind).collect(Collectors.toSet());
+        findings.update(problems(listing), deployedKinds, clock.instant())
+                .forEach(finding -> log.warn("Model check: {}", describe(finding)));
+        checked = versions;
+    }
+
+    private List<Problem> problems(Listing listing) {
+        if (!listing.usesPubSub()) {
+            return List.of(); // spares parsing the models
+        }
+        return ModelRules.check(reader.read(listing)).stream()
+                .filter(problem -> !ignored.contains(problem.finding()))
+                .toList();
+    }
+
+    private static String describe(ModelFinding finding) {
+        return finding + " If it is intended, add " + finding.ignoreEntry() + " to flowable.pubsub.model-check.ignore.";
+    }
+
+    /** Returns the findings that were reported and still hold as of the last check. Never blocks. */
+    public List<ModelFinding> findings() {
+        return findings.all();
+    }
+
+    /** Checks the models in any mode, taking the deployment as complete. Reports nothing. */
+    public synchronized List<ModelFinding> checkNow() {
+        return problems(reader.list()).stream().map(Problem::finding).toList();
+    }
+}

@@ -1,0 +1,262 @@
+package io.github.flowablepubsub.deployments;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
+import static io.github.flowablepubsub.modelcheck.Snippets.order;
+import static io.github.flowablepubsub.modelcheck.Snippets.process;
+import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Collections2;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.modelcheck.Shop;
+import io.github.flowablepubsub.server.ModelAssertions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.flowable.common.engine.api.FlowableException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When the models are checked, and what becomes of the findings. */
+class ModelCheckTest {
+
+    private static final String PAYMENTS = fixed("paid", "");
+    private static final String PAID = event("paid");
+    private static final String CORRECT = order(waitFor("wait", "paid", BY_ORDER));
+    private static final String UNCORRELATED = order(waitFor("wait", "paid", ""));
+
+    private static Shop shop;
+
+    @BeforeAll
+    static void startEngine() {
+        shop = new Shop();
+    }
+
+    @AfterEach
+    void undeploy() {
+        shop.undeployAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    private final LogLines log = new LogLines();
+    private Instant now = Instant.EPOCH;
+    private ModelCheck check;
+
+    @BeforeEach
+    void createCheck() {
+        check = check(ModelCheckMode.WARN);
+    }
+
+    @AfterEach
+    void closeLog() {
+        log.close();
+    }
+
+    private ModelCheck check(ModelCheckMode mode, String... ignore) {
+        return new ModelCheck(
+                shop.configuration(),
+                shop.registry(),
+                () -> false,
+                mode,
+                IgnoredFindings.parse(List.of(ignore)),
+                () -> now);
+    }
+
+    private void deploy(String... files) {
+        shop.deploy(files);
+        check.deployed();
+    }
+
+    /** Runs the background tasks as they would run in that time. */
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            now = now.plusSeconds(1);
+            check.checkIfDue();
+            if (now.getEpochSecond() % ModelCheck.POLL_INTERVAL.toSeconds() == 0) {
+                check.poll();
+            }
+        }
+    }
+
+    private List<String> warnings() {
+        return log.all().stream()
+                .filter(line -> line.startsWith("WARN Model check"))
+                .toList();
+    }
+
+    static Stream<List<String>> orders() {
+        return Collections2.permutations(List.of(PAYMENTS, PAID, CORRECT)).stream();
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("orders")
+    void filesThatComeOneByOneRaiseNoFinding(List<String> files) {
+        shop.deploy(event("unrelated"), process("unrelated", "<startEvent id='start'/>"));
+        check.checkAtStart();
+        for (String file : files) {
+            deploy(file);
+            pass(25);
+        }
+        pass(120);
+
+        assertThat(warnings()).isEmpty();
+        assertThat(check.findings()).isEmpty();
+    }
+
+    @Test
+    void aDeploymentThatStaysHalfDoneIsReportedAndClearsWhenItIsComplete() {
+        deploy(PAYMENTS, PAID);
+        pass(60);
+        assertThat(check.findings()).isEmpty();
+
+        pass(30);
+        assertThat(warnings()).singleElement().asString().contains("NO_RECEIVER");
+
+        deploy(CORRECT);
+        pass(5);
+        assertThat(check.findings()).isEmpty();
+    }
+
+    @Test
+    void aMissingReceiverIsReportedAtOnceIfModelsCameWithTheChannel() {
+        deploy(PAYMENTS, PAID, order(""));
+        pass(5);
+
+        assertThat(check.findings()).extracting(ModelFinding::code).containsExactly(ModelFinding.Code.NO_RECEIVER);
+    }
+
+    @Test
+    void aRenameAcrossTwoFilesRaisesNoFinding() {
+        deploy(PAYMENTS, PAID, CORRECT);
+        pass(5);
+        deploy(PAID.replace("orderId", "orderNumber"));
+        pass(4);
+        deploy(CORRECT.replace("orderId", "orderNumber"));
+        pass(120);
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void aFindingIsLoggedOnceWhileItHolds() {
+        deploy(PAYMENTS, PAID, UNCORRELATED);
+        pass(5);
+        deploy(UNCORRELATED, event("shipped"));
+        pass(120);
+
+        assertThat(warnings())
+                .singleElement()
+                .asString()
+                .contains("MISSING_CORRELATION", "add MISSING_CORRELATION:order/wait to");
+        assertThat(check.findings()).hasSize(1);
+    }
+
+    @Test
+    void deploymentsThatNeverPauseAreStillChecked() {
+        deploy(PAYMENTS, PAID, UNCORRELATED);
+        for (int i = 0; i < 20; i++) {
+            pass(3);
+            check.deployed();
+        }
+
+        assertThat(check.findings()).hasSize(1);
+    }
+
+    @Test
+    void anotherNodesDeploymentIsFound() {
+        check.checkAtStart();
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        pass(35);
+
+        assertThat(check.findings()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"MISSING_CORRELATION:wait", "MISSING_CORRELATION:order/wait", " MISSING_CORRELATION : wait"})
+    void anIgnoredFindingDoesNotStopTheStart(String entry) {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        ModelCheck strict = check(ModelCheckMode.FAIL, entry);
+        strict.checkAtStart();
+
+        assertThat(strict.checkNow()).isEmpty();
+        assertThat(warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MISSING_CORRELATION:other", "MISSING_CORRELATION:audit/wait", "UNKNOWN_FIELD:wait"})
+    void anEntryAcceptsNoOtherFinding(String entry) {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+
+        assertThatThrownBy(check(ModelCheckMode.FAIL, entry)::checkAtStart).hasMessageContaining("MISSING_CORRELATION");
+    }
+
+    @Test
+    void aWrongEntryIsRefused() {
+        assertThatThrownBy(() -> check(ModelCheckMode.WARN, "MISSING_CORELATION:wait"))
+                .hasMessageContaining("Did you mean MISSING_CORRELATION?");
+        assertThatThrownBy(() -> check(ModelCheckMode.WARN, "NO_RECEIVER")).hasMessageContaining("NO_RECEIVER:ELEMENT");
+    }
+
+    @Test
+    void inTheModeFailNothingStartsUntilTheModelIsFixed() {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        try (Node node = shop.node(settings -> settings.setModelCheckMode(ModelCheckMode.FAIL))) {
+            assertThatThrownBy(node.pubsub::start)
+                    .isInstanceOf(FlowableException.class)
+                    .hasMessageContainingAll("MISSING_CORRELATION", "any order's message");
+            assertThat(node.pubsub.isRunning()).isFalse();
+            assertThat(node.pubsub.consumers()).isEmpty();
+
+            node.deployProcess(CORRECT).pubsub.start();
+            assertThat(node.pubsub.isRunning()).isTrue();
+        }
+    }
+
+    @Test
+    void theTestKitChecksAlthoughTheCheckIsOff() {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        check(ModelCheckMode.OFF).checkAtStart();
+        assertThat(warnings()).isEmpty();
+        assertThatThrownBy(() -> ModelAssertions.assertNoFindings(shop.node.engine))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("MISSING_CORRELATION");
+
+        shop.deploy(CORRECT);
+        ModelAssertions.assertNoFindings(shop.node.engine);
+    }
+
+    @Test
+    @Tag("extended")
+    void aRunningNodeChecksAProcessThatIsDeployedAlone() {
+        shop.deploy(PAYMENTS, PAID, CORRECT);
+        try (Node node = shop.node(
+                settings -> settings.setModelCheckMode(ModelCheckMode.FAIL).setAutoStart(true))) {
+            node.deployProcess(UNCORRELATED);
+
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> !node.pubsub.inbox().modelFindings().isEmpty());
+            assertThat(node.pubsub.isRunning()).isTrue();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
+import static io.github.flowablepubsub.modelcheck.Snippets.out;
+import static io.github.flowablepubsub.modelcheck.Snippets.outbound;
+import static io.github.flowablepubsub.modelcheck.Snippets.receives;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.CaseLab;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** The rules on cases. */
+@EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+class CaseRulesTest {
+
+    private static CaseLab lab;
+
+    @BeforeAll
+    static void startEngines() {
+        lab = new CaseLab(Map.of());
+        lab.node.deployEvents(Map.of(
+                "paid.event", event("paid"), "in.channel", fixed("paid", ""), "out.channel", outbound("requests", "")));
+    }
+
+    @AfterAll
+    static void stop() {
+        lab.close();
+    }
+
+    private static List<String> found(String start, String plan) {
+        lab.deployCase(
+                """
+                <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" xmlns:flowable="http://flowable.org/cmmn" targetNamespace="shop">
+                  <case id="claim">%s<casePlanModel id="plan">%s</casePlanModel></case>
+                </definitions>"""
+                        .formatted(start, plan));
+        return lab.node.pubsub.inbox().checkModels().stream()
+                .map(finding -> finding.code() + ":" + finding.element())
+                .toList();
+    }
+
+    private static String item(String id) {
+        return "<planItem id='%1$sItem' definitionRef='%1$s'/>".formatted(id);
+    }
+
+    private static String listener(String id, String extensions) {
+        return item(id) + "<eventListener id='%s'>%s</eventListener>".formatted(id, receives("paid", extensions));
+    }
+
+    private static String stage(String control, String content) {
+        return "<planItem id='stageItem' definitionRef='stage'>" + control + "</planItem><stage id='stage'>" + content
+                + "</stage>";
+    }
+
+    @Test
+    void aCorrectListenerIsAReceiver() {
+        assertThat(found("", listener("wait", BY_ORDER + out("amount", "amount"))))
+                .isEmpty();
+    }
+
+    @Test
+    void aListenerInAStageIsChecked() {
+        assertThat(found("", stage("", listener("wait", out("amuont", "amount")))))
+                .containsExactly("MISSING_CORRELATION:wait", "UNKNOWN_FIELD:wait");
+    }
+
+    @Test
+    void aCaseStartNeedsNoCorrelationButItsFieldsMustExist() {
+        assertThat(found(receives("paid", out("total", "total")), item("work") + "<humanTask id='work'/>"))
+                .containsExactly("UNKNOWN_FIELD:claim");
+    }
+
+    @Test
+    void aSendTaskIsChecked() {
+        String extensions =
+                "<flowable:channelKey>request</flowable:channelKey><flowable:eventInParameter source='${id}' target='id'/>";
+        String task =
+                item("send") + "<task id='send' flowable:type='send-event'>" + receives("paid", extensions) + "</task>";
+
+        assertThat(found(receives("paid", ""), task)).containsExactly("UNKNOWN_CHANNEL:send", "UNKNOWN_FIELD:send");
+    }
+
+    @Test
+    void twoListenersAreAmbiguousOnlyIfBothListenAtOnce() {
+        String inner = listener("right", BY_ORDER);
+        String both = item("left") + "%s" + listener("left", BY_ORDER).replace(item("left"), "");
+
+        assertThat(found("", both.formatted(stage("", inner)))).containsExactly("AMBIGUOUS_RECEIVERS:left");
+        assertThat(found("", both.formatted(stage("<itemControl><manualActivationRule/></itemControl>", inner))))
+                .isEmpty();
+    }
+}

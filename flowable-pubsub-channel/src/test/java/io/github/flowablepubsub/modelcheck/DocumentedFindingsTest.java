@@ -1,0 +1,90 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
+import static io.github.flowablepubsub.modelcheck.Snippets.inbound;
+import static io.github.flowablepubsub.modelcheck.Snippets.order;
+import static io.github.flowablepubsub.modelcheck.Snippets.outbound;
+import static io.github.flowablepubsub.modelcheck.Snippets.process;
+import static io.github.flowablepubsub.modelcheck.Snippets.receives;
+import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The wrong snippet of each code in docs/model-check.md has that finding, and the right one has none. */
+class DocumentedFindingsTest {
+
+    private static Shop shop;
+
+    @BeforeAll
+    static void startEngine() {
+        shop = new Shop();
+    }
+
+    @AfterEach
+    void undeploy() {
+        shop.undeployAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theWrongSnippetIsFoundAndTheRightOneIsNot(ModelFinding.Code code) throws IOException {
+        String page = Files.readString(Path.of("../docs/model-check.md"));
+        String section = page.substring(page.indexOf("### `" + code + "`"));
+        String diff = section.split("```(diff)?\n", -1)[1];
+
+        deploy(code, version(diff, "+"));
+        assertThat(shop.findings()).extracting(ModelFinding::code).contains(code);
+
+        shop.undeployAll();
+        deploy(code, version(diff, "-"));
+        assertThat(shop.findings()).isEmpty();
+    }
+
+    private static String version(String diff, String leftOut) {
+        return diff.lines()
+                .filter(line -> !line.startsWith(leftOut))
+                .map(line -> line.substring(1))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static void deploy(ModelFinding.Code code, String snippet) {
+        String waits = order(waitFor("wait"));
+        String payments = fixed("paid", "");
+        shop.deploy(event("paid"), event("paidForAudit"), outbound("requests", ""));
+        switch (code) {
+            case NO_RECEIVER -> shop.deploy(inbound("in", "," + snippet), waits);
+            case INEFFECTIVE_OPTION -> shop.deploy(fixed("paid", "," + snippet), waits);
+            case UNKNOWN_CHANNEL ->
+                shop.deploy(order("<serviceTask id='send' flowable:type='send-event'>" + receives("paid", snippet)
+                        + "</serviceTask>"));
+            case AMBIGUOUS_RECEIVERS -> shop.deploy(payments, order(waitFor("ship") + waitFor("invoice") + snippet));
+            case START_TAKES_MESSAGES -> shop.deploy(payments, waits, process("audit", snippet));
+            default -> {
+                String eventType = snippet.contains("eventType") ? "" : "<flowable:eventType>paid</flowable:eventType>";
+                String correlation = snippet.contains("Correlation") || code == ModelFinding.Code.MISSING_CORRELATION
+                        ? ""
+                        : BY_ORDER;
+                shop.deploy(
+                        payments,
+                        order("<receiveTask id='wait'><extensionElements>" + eventType + correlation + snippet
+                                + "</extensionElements></receiveTask>"));
+            }
+        }
+    }
+}

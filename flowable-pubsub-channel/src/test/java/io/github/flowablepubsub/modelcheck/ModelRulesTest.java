@@ -1,0 +1,643 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
+import static io.github.flowablepubsub.modelcheck.Snippets.correlation;
+import static io.github.flowablepubsub.modelcheck.Snippets.detecting;
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
+import static io.github.flowablepubsub.modelcheck.Snippets.flows;
+import static io.github.flowablepubsub.modelcheck.Snippets.json;
+import static io.github.flowablepubsub.modelcheck.Snippets.order;
+import static io.github.flowablepubsub.modelcheck.Snippets.out;
+import static io.github.flowablepubsub.modelcheck.Snippets.outbound;
+import static io.github.flowablepubsub.modelcheck.Snippets.process;
+import static io.github.flowablepubsub.modelcheck.Snippets.receives;
+import static io.github.flowablepubsub.modelcheck.Snippets.send;
+import static io.github.flowablepubsub.modelcheck.Snippets.start;
+import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each rule on deployed files: what it finds, and the similar files that it must accept. */
+class ModelRulesTest {
+
+    private static final String PAID = event("paid");
+    private static final String PAYMENTS = fixed("paid", "");
+    private static final String WAITS = order(waitFor("wait"));
+    private static final String FORK = "<parallelGateway id='fork'/>";
+    private static final String TWO = waitFor("left") + waitFor("right");
+    private static final String ALL = ", 'policy': {'cardinality': 'all'}";
+    private static final String AVRO =
+            ", 'deserializerType': 'avro', 'schema': {'resource': 'classpath:schemas/order.avsc'}";
+    private static final String OUT = outbound("requests", "");
+    private static final String MESSAGE = "<messageEventDefinition messageRef='paymentMessage'/>";
+    private static final String REGIONAL = json(
+            """
+            {'key': 'paid', 'payload': [{'name': 'orderId', 'type': 'string', 'correlationParameter': true},
+              {'name': 'region', 'type': 'string', 'correlationParameter': true}]}""");
+
+    private static Shop shop;
+
+    @BeforeAll
+    static void startEngine() {
+        shop = new Shop();
+    }
+
+    @AfterEach
+    void undeploy() {
+        shop.undeployAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    /** Files, the findings as {@code CODE:element} separated by spaces, and a text that one of them has. */
+    record Case(String name, String found, String says, List<String> files) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static Case finds(String name, String found, String says, String... files) {
+        return new Case(name, found, says, List.of(files));
+    }
+
+    private static Case accepts(String name, String... files) {
+        return new Case(name, "", "", List.of(files));
+    }
+
+    @ParameterizedTest
+    @MethodSource({"parameters", "events", "sends", "options", "rivals", "starts", "plainMessages"})
+    void findsExactlyWhatIsWrong(Case example) {
+        shop.deploy(example.files().toArray(String[]::new));
+
+        assertThat(String.join(" ", shop.found())).as("%s", shop.findings()).isEqualTo(example.found());
+        assertThat(shop.findings().toString()).contains(example.says());
+    }
+
+    static Stream<Case> parameters() {
+        String any = receives("paid", "");
+        String everyKind = order("<receiveTask id='task'>" + any + "</receiveTask>"
+                + "<subProcess id='outer'><startEvent id='s1'/><subProcess id='inner'><startEvent id='s2'/>"
+                + "<userTask id='work'/><boundaryEvent id='boundary' attachedToRef='work'>" + any
+                + "</boundaryEvent></subProcess>"
+                + "<subProcess id='handler' triggeredByEvent='true'>" + start("handlerStart", "paid", "")
+                + "</subProcess></subProcess>");
+        String request =
+                send("paid", "requests", "").replace("'send-event'", "'send-event' flowable:triggerable='true'");
+        return Stream.of(
+                accepts("a correct model", PAYMENTS, PAID, WAITS),
+                finds(
+                        "no parameter",
+                        "MISSING_CORRELATION:wait",
+                        "any order's message",
+                        PAYMENTS,
+                        PAID,
+                        order(waitFor("wait", "paid", ""))),
+                finds(
+                        "every kind of receiver",
+                        "MISSING_CORRELATION:task MISSING_CORRELATION:boundary MISSING_CORRELATION:handlerStart",
+                        "",
+                        PAYMENTS,
+                        PAID,
+                        everyKind),
+                finds(
+                        "a reply",
+                        "MISSING_CORRELATION:send",
+                        "triggerEventCorrelationParameter",
+                        PAYMENTS,
+                        OUT,
+                        PAID,
+                        order(request)),
+                accepts(
+                        "a correlated reply",
+                        PAYMENTS,
+                        OUT,
+                        PAID,
+                        order(request.replace(
+                                "</extensionElements>",
+                                BY_ORDER.replace(":event", ":triggerEvent") + "</extensionElements>"))),
+                finds(
+                        "a channel that detects events",
+                        "MISSING_CORRELATION:wait",
+                        "",
+                        detecting(""),
+                        PAID,
+                        order(waitFor("wait", "paid", ""))),
+                accepts("a broadcast", fixed("paid", ALL), PAID, order(waitFor("wait", "paid", ""))),
+                accepts(
+                        "a broadcast of one event",
+                        detecting(", 'policy': {'events': {'paid': {'cardinality': 'all'}}}"),
+                        PAID,
+                        order(waitFor("wait", "paid", ""))),
+                accepts("a start event", PAYMENTS, PAID, process("order", start("start", "paid", ""))),
+                accepts(
+                        "an event without parameters",
+                        PAYMENTS,
+                        json("{'key': 'paid'}"),
+                        order(waitFor("wait", "paid", ""))),
+                accepts("a subset of the parameters", PAYMENTS, REGIONAL, WAITS),
+                finds(
+                        "a misspelt parameter",
+                        "UNKNOWN_CORRELATION_PARAMETER:wait",
+                        "Did you mean orderId?",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderID", "${orderId}")),
+                finds(
+                        "an unmarked parameter",
+                        "UNKNOWN_CORRELATION_PARAMETER:wait",
+                        "is not marked",
+                        PAYMENTS,
+                        PAID,
+                        waits("amount", "${amount}")),
+                finds(
+                        "the parameter's name",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "value=\"${orderId}\"",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderId", "orderId")),
+                finds(
+                        "another variable's name",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "${order.id}",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderId", "order.id")),
+                finds(
+                        "no dollar sign",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "${auftrag}",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderId", "{auftrag}")),
+                finds(
+                        "no braces",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "${auftrag}",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderId", "$auftrag")),
+                finds(
+                        "no value",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "has no value",
+                        PAYMENTS,
+                        PAID,
+                        waits("orderId", "")),
+                accepts("a real constant", PAYMENTS, REGIONAL, waits("region", "EU")),
+                accepts("a constant in camel case", PAYMENTS, REGIONAL, waits("region", "northAmerica")),
+                accepts("a constant id", PAYMENTS, PAID, waits("orderId", "SO-1")),
+                finds(
+                        "an expression in a start event",
+                        "CONSTANT_CORRELATION_VALUE:start",
+                        "evaluates no expression",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("start", "paid", BY_ORDER))),
+                accepts(
+                        "a start that the application subscribes",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("start", "paid", BY_ORDER + startWith("manualSubscription")))),
+                finds(
+                        "a misspelt out parameter",
+                        "UNKNOWN_FIELD:wait",
+                        "Did you mean amount?",
+                        PAYMENTS,
+                        PAID,
+                        order(waitFor("wait", "paid", BY_ORDER + out("amuont", "amount")))),
+                finds(
+                        "an out parameter of a start event",
+                        "UNKNOWN_FIELD:start",
+                        "null",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("start", "paid", out("total", "total")))),
+                accepts(
+                        "a header field",
+                        PAYMENTS,
+                        PAID.replace("\"amount\",", "\"amount\", \"header\": true,"),
+                        order(waitFor("wait", "paid", BY_ORDER + out("amount", "amount")))));
+    }
+
+    private static String waits(String parameter, String value) {
+        return order(waitFor("wait", "paid", correlation(parameter, value)));
+    }
+
+    private static String startWith(String configuration) {
+        return "<flowable:startEventCorrelationConfiguration>" + configuration
+                + "</flowable:startEventCorrelationConfiguration>";
+    }
+
+    static Stream<Case> events() {
+        return Stream.of(
+                finds(
+                        "a misspelt event type",
+                        "UNKNOWN_EVENT:wait NO_RECEIVER:in-paid",
+                        "Did you mean paid?",
+                        PAYMENTS,
+                        PAID,
+                        order(waitFor("wait", "payed", BY_ORDER))),
+                finds(
+                        "a detected event without definition",
+                        "UNKNOWN_EVENT:wait",
+                        "waits forever",
+                        detecting(""),
+                        WAITS),
+                finds(
+                        "a misspelt fixed event",
+                        "UNKNOWN_EVENT:in-payed",
+                        "Did you mean paid?",
+                        fixed("payed", ""),
+                        PAID,
+                        WAITS),
+                finds("no receiver", "NO_RECEIVER:in-paid", "wait until they expire", PAYMENTS, PAID, order("")),
+                accepts("an event type that is an expression", PAYMENTS, PAID, order(waitFor("wait", "${type}", ""))),
+                accepts(
+                        "a dead-letter channel",
+                        fixed("paid", ", 'policy': {'parking': {'onArrival': true}}"),
+                        PAID,
+                        order("")),
+                accepts(
+                        "an event that no channel brings",
+                        PAYMENTS,
+                        PAID,
+                        event("shipped"),
+                        order(waitFor("wait") + waitFor("other", "shipped", ""))),
+                accepts("no Pub/Sub channel", PAID, order(waitFor("wait", "payed", ""))));
+    }
+
+    static Stream<Case> sends() {
+        String misspelt = "<flowable:eventInParameter source='${orderId}' target='orderID'/>";
+        return Stream.of(
+                accepts("a correct send", OUT, PAID, order(send("paid", "requests", misspelt.replace("ID", "Id")))),
+                finds(
+                        "a misspelt in parameter",
+                        "UNKNOWN_FIELD:send",
+                        "Did you mean orderId?",
+                        OUT,
+                        PAID,
+                        order(send("paid", "requests", misspelt))),
+                finds(
+                        "a misspelt channel",
+                        "UNKNOWN_CHANNEL:send",
+                        "Did you mean requests?",
+                        OUT,
+                        PAID,
+                        order(send("paid", "request", ""))),
+                finds(
+                        "a space between two channels",
+                        "UNKNOWN_CHANNEL:send",
+                        "\" audit\"",
+                        OUT,
+                        outbound("audit", ""),
+                        PAID,
+                        order(send("paid", "requests, audit", ""))),
+                finds(
+                        "an inbound channel",
+                        "UNKNOWN_CHANNEL:send",
+                        "is an inbound channel",
+                        detecting(""),
+                        PAID,
+                        order(send("paid", "in", ""))),
+                finds(
+                        "a sent event without definition",
+                        "UNKNOWN_EVENT:send",
+                        "The send fails",
+                        OUT,
+                        PAID,
+                        order(send("payed", "requests", ""))),
+                accepts("a channel that is an expression", OUT, PAID, order(send("paid", "${channel}", misspelt))),
+                finds(
+                        "an ordering key",
+                        "INEFFECTIVE_OPTION:orderingKey.eventField",
+                        "Did you mean orderId?",
+                        outbound("requests", ", 'orderingKey': {'eventField': 'orderID'}"),
+                        PAID,
+                        order(send("paid", "requests", ""))),
+                accepts(
+                        "an ordering key that the event has",
+                        outbound("requests", ", 'orderingKey': {'eventField': 'orderId'}"),
+                        PAID,
+                        order(send("paid", "requests", ""))));
+    }
+
+    static Stream<Case> options() {
+        return Stream.of(
+                        option(
+                                "mapping.fields.amuont",
+                                "Did you mean amount?",
+                                "'mapping': {'fields': {'amuont': '/total'}}"),
+                        option(
+                                "mapping.events.payed",
+                                "Did you mean paid?",
+                                "'mapping': {'events': {'payed': {'root': '/data'}}}"),
+                        option(
+                                "mapping.events.paid.fields.total",
+                                "has no field total",
+                                "'mapping': {'events': {'paid': {'fields': {'total': '/total'}}}}"),
+                        option(
+                                "policy.events.payed",
+                                "Did you mean paid?",
+                                "'policy': {'events': {'payed': {'parking': {'onNoMatch': 'discard'}}}}"),
+                        option(
+                                "policy.deduplication.key",
+                                "field eventId",
+                                "'policy': {'deduplication': {'key': 'payload:eventId'}}"),
+                        option(
+                                "policy.order",
+                                "correlation parameter amount",
+                                "'policy': {'order': 'parameter:amount'}"),
+                        option(
+                                "mapping.fields.amount",
+                                "Write /items/0/price.",
+                                "'mapping': {'fields': {'amount': '/items[0]/price'}}"),
+                        option(
+                                "mapping.fields.amount",
+                                "Write /items/0/price.",
+                                "'mapping': {'fields': {'amount': '/items[0].price'}}"),
+                        option("mapping.root", "whole array", "'mapping': {'root': '/items/*'}"),
+                        Stream.of(
+                                finds(
+                                        "a field that the schema lacks",
+                                        "INEFFECTIVE_OPTION:schema",
+                                        "field amount",
+                                        fixed("paid", AVRO),
+                                        PAID,
+                                        WAITS),
+                                accepts(
+                                        "a field that is mapped into the schema",
+                                        fixed("paid", AVRO + ", 'mapping': {'fields': {'amount': '/orderId'}}"),
+                                        PAID,
+                                        WAITS),
+                                accepts(
+                                        "an index",
+                                        fixed("paid", ", 'mapping': {'fields': {'amount': '/items/0/price'}}"),
+                                        PAID,
+                                        WAITS),
+                                accepts(
+                                        "an XPath",
+                                        fixed(
+                                                "paid",
+                                                ", 'deserializerType': 'xml', 'mapping': {'fields': {'amount': '/*/item[1]/price'}}"),
+                                        PAID,
+                                        WAITS),
+                                accepts(
+                                        "a field that one of several events has",
+                                        detecting(", 'mapping': {'fields': {'amount': '/total'}}"),
+                                        PAID,
+                                        json("{'key': 'ping'}"),
+                                        WAITS),
+                                accepts(
+                                        "a policy for an undefined event",
+                                        detecting(
+                                                ", 'policy': {'events': {'heartbeat': {'parking': {'onUnknownEvent': 'discard'}}}}"),
+                                        PAID,
+                                        WAITS)))
+                .flatMap(cases -> cases);
+    }
+
+    /** The same mistake in a channel with a fixed event, and in one that detects its events. */
+    private static Stream<Case> option(String path, String says, String options) {
+        return Stream.of(
+                finds(
+                        "fixed: " + options,
+                        "INEFFECTIVE_OPTION:" + path,
+                        says,
+                        fixed("paid", ", " + options),
+                        PAID,
+                        WAITS),
+                finds(
+                        "detected: " + options,
+                        "INEFFECTIVE_OPTION:" + path,
+                        says,
+                        detecting(", " + options),
+                        PAID,
+                        WAITS));
+    }
+
+    static Stream<Case> rivals() {
+        String both = flows("start fork left", "fork right");
+        String viaStep = flows("start fork left", "fork step right");
+        String boundary =
+                "<boundaryEvent id='right' attachedToRef='work'>" + receives("paid", BY_ORDER) + "</boundaryEvent>";
+        String choice = "<exclusiveGateway id='choice'/>";
+        return Stream.of(
+                ambiguous("parallel branches", FORK + TWO + both),
+                ambiguous("branches without a gateway", TWO + flows("start left", "start right")),
+                ambiguous("behind a user task", FORK + TWO + "<userTask id='step'/>" + viaStep),
+                ambiguous(
+                        "another spelling",
+                        FORK
+                                + waitFor("left")
+                                + waitFor("right", "paid", correlation("orderId", "#{ orderId }"))
+                                + both),
+                ambiguous(
+                        "in a sub-process",
+                        FORK + waitFor("left") + "<subProcess id='sub'><startEvent id='inner'/>" + waitFor("right")
+                                + flows("inner right") + "</subProcess>" + flows("start fork left", "fork sub")),
+                ambiguous(
+                        "a boundary event on a branch",
+                        FORK + waitFor("left") + "<userTask id='work'/>" + boundary
+                                + flows("start fork left", "fork work")),
+                ambiguous(
+                        "an event sub-process",
+                        waitFor("left") + "<subProcess id='handler' triggeredByEvent='true'>"
+                                + start("right", "paid", BY_ORDER) + "</subProcess>" + flows("start left")),
+                ambiguous(
+                        "after a choice has merged",
+                        FORK + TWO + choice + "<userTask id='a'/><userTask id='b'/>"
+                                + flows("start fork left", "fork choice ?a right", "choice ?b right")),
+                ambiguous(
+                        "in a loop",
+                        FORK + TWO + "<parallelGateway id='join'/>"
+                                + flows("start again fork left join", "fork right join again")
+                                + "<userTask id='again'/>"),
+                unambiguous("one after the other", TWO + flows("start left right")),
+                unambiguous("alternatives", choice + TWO + flows("start choice ?left", "choice ?right")),
+                unambiguous(
+                        "conditional branches",
+                        "<inclusiveGateway id='fork'/>" + TWO + flows("start fork ?left", "fork ?right")),
+                unambiguous(
+                        "a condition on a branch",
+                        FORK + TWO + choice + "<endEvent id='end'/>"
+                                + flows("start fork left", "fork choice ?right", "choice ?end")),
+                unambiguous(
+                        "behind the join",
+                        FORK + TWO + "<parallelGateway id='join'/>" + flows("start fork left join right", "fork join")),
+                unambiguous(
+                        "different variables",
+                        FORK
+                                + waitFor("left")
+                                + waitFor("right", "paid", correlation("orderId", "${depositId}"))
+                                + both),
+                unambiguous("a value for each token", (FORK + TWO + both).replace("${orderId}", "${execution.id}")),
+                unambiguous("a bean's value", (FORK + TWO + both).replace("${orderId}", "${ids.next()}")),
+                unambiguous(
+                        "a variable that is assigned on the way",
+                        FORK + TWO
+                                + "<serviceTask id='step' flowable:expression='${1}' flowable:resultVariable='orderId'/>"
+                                + viaStep),
+                unambiguous(
+                        "a delegate on the way",
+                        FORK + TWO + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>" + viaStep),
+                accepts("parallel branches of a broadcast", fixed("paid", ALL), PAID, order(FORK + TWO + both)));
+    }
+
+    private static Case ambiguous(String name, String content) {
+        return finds(name, "AMBIGUOUS_RECEIVERS:left", "side by side with right", PAYMENTS, PAID, order(content));
+    }
+
+    private static Case unambiguous(String name, String content) {
+        return accepts(name, PAYMENTS, PAID, order(content));
+    }
+
+    static Stream<Case> starts() {
+        String european = process("audit", start("begin", "paid", correlation("region", "EU")));
+        return Stream.of(
+                finds(
+                        "an audit process",
+                        "START_TAKES_MESSAGES:begin",
+                        "wait in process order",
+                        PAYMENTS,
+                        PAID,
+                        WAITS,
+                        process("audit", start("begin", "paid", ""))),
+                finds(
+                        "the same filter",
+                        "START_TAKES_MESSAGES:begin",
+                        "",
+                        PAYMENTS,
+                        REGIONAL,
+                        european,
+                        order(waitFor("wait", "paid", BY_ORDER + correlation("region", "EU")))),
+                accepts(
+                        "another filter",
+                        PAYMENTS,
+                        REGIONAL,
+                        european,
+                        order(waitFor("wait", "paid", BY_ORDER + correlation("region", "US")))),
+                accepts(
+                        "two start events",
+                        PAYMENTS,
+                        PAID,
+                        process("a", start("begin", "paid", "")),
+                        process("b", start("begin", "paid", ""))),
+                accepts(
+                        "a unique start and its own receiver",
+                        PAYMENTS,
+                        PAID,
+                        process(
+                                "order",
+                                start("begin", "paid", startWith("storeAsUniqueReferenceId"))
+                                        + waitFor("wait")
+                                        + flows("begin wait"))));
+    }
+
+    static Stream<Case> plainMessages() {
+        String waits = order("<intermediateCatchEvent id='left'>" + MESSAGE + "</intermediateCatchEvent>");
+        String twice = waits.replace(
+                "</process>",
+                "<intermediateCatchEvent id='right'>" + MESSAGE + "</intermediateCatchEvent>"
+                        + flows("start left", "start right") + "</process>");
+        return Stream.of(
+                accepts("a message", messages("order", "Payment"), PAID, waits),
+                finds(
+                        "a misspelt process",
+                        "NO_RECEIVER:in-paid",
+                        "Did you mean order?",
+                        messages("ordre", "Payment"),
+                        PAID,
+                        waits),
+                finds(
+                        "a message's id",
+                        "NO_RECEIVER:in-paid",
+                        "not its id",
+                        messages("order", "paymentMessage"),
+                        PAID,
+                        waits),
+                finds(
+                        "no parameter to compare",
+                        "UNKNOWN_CORRELATION_PARAMETER:in-paid",
+                        "left needs exactly one",
+                        messages("order", "Payment"),
+                        json("{'key': 'paid'}"),
+                        waits),
+                finds(
+                        "two parameters",
+                        "UNKNOWN_CORRELATION_PARAMETER:in-paid",
+                        "has 2",
+                        messages("order", "Payment"),
+                        REGIONAL,
+                        waits),
+                accepts(
+                        "a message start event",
+                        messages("order", "Payment"),
+                        json("{'key': 'paid'}"),
+                        process("order", "<startEvent id='start'>" + MESSAGE + "</startEvent>")),
+                finds(
+                        "messages on parallel branches",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "message Payment",
+                        messages("order", "Payment"),
+                        PAID,
+                        twice));
+    }
+
+    private static String messages(String process, String name) {
+        return fixed(
+                "paid",
+                ", 'correlation': {'messageName': '%s', 'processDefinitionKey': '%s', 'variable': 'orderId'}"
+                        .formatted(name, process));
+    }
+
+    @Test
+    void onlyTheLatestVersionIsChecked() {
+        assertThat(shop.deploy(PAYMENTS, PAID, order(waitFor("wait", "paid", "")), WAITS)
+                        .found())
+                .isEmpty();
+    }
+
+    @Test
+    void aRunningInstanceOfAnOlderVersionIsAReceiver() {
+        shop.deploy(PAYMENTS, PAID, order(waitFor("wait") + flows("start wait")));
+        shop.node.engine.getRuntimeService().startProcessInstanceByKey("order", Map.of("orderId", "SO-1"));
+
+        assertThat(shop.deploy(order("")).found()).isEmpty();
+    }
+
+    @Test
+    void aFindingNamesItsFileAndKeepsUsersTextOnOneLine() {
+        shop.deploy(PAYMENTS, PAID);
+        shop.node
+                .engine
+                .getRepositoryService()
+                .createDeployment()
+                .addString(
+                        "/app/classes/processes/order.bpmn20.xml",
+                        order(waitFor("wait", "paid", BY_ORDER + out("a&#10;b", "c"))))
+                .deploy();
+
+        assertThat(shop.findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.toString())
+                    .startsWith("UNKNOWN_FIELD in order.bpmn20.xml, at wait: ")
+                    .contains("a?b")
+                    .hasLineCount(1);
+            assertThat(finding.ignoreEntry()).isEqualTo("UNKNOWN_FIELD:order/wait");
+        });
+    }
+}

@@ -1,0 +1,101 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+
+/** An engine on which files are deployed and checked. The plugin is not started, unless a test does that. */
+public final class Shop implements AutoCloseable {
+
+    private final PubSubServer server = PubSubServer.start();
+    public final Database database = TestDatabase.H2.create();
+    public final Node node;
+
+    public Shop() {
+        this(settings -> settings);
+    }
+
+    public Shop(UnaryOperator<PubSubSettings> settings) {
+        node = node(settings);
+    }
+
+    /** Starts an engine on the shop's database. */
+    public Node node(UnaryOperator<PubSubSettings> settings) {
+        return Node.start(
+                database,
+                settings.apply(
+                        Node.settings(server.endpoint()).setAutoStart(false).setAutoCreate(true)),
+                engine -> engine.setAsyncExecutorActivate(false));
+    }
+
+    public ProcessEngineConfigurationImpl configuration() {
+        return (ProcessEngineConfigurationImpl) node.engine.getProcessEngineConfiguration();
+    }
+
+    public EventRegistryEngineConfiguration registry() {
+        return (EventRegistryEngineConfiguration)
+                configuration().getEngineConfigurations().get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
+    }
+
+    /** Deploys each text as a process, channel or event, whichever it is. */
+    public Shop deploy(String... contents) {
+        return deployFor("", contents);
+    }
+
+    public Shop deployFor(String tenant, String... contents) {
+        for (String content : contents) {
+
+            if (content.startsWith("<")) {
+                processes()
+                        .createDeployment()
+                        .tenantId(tenant)
+                        .addString("shop.bpmn", content)
+                        .deploy();
+            } else {
+                String extension = content.contains("channelType") ? ".channel" : ".event";
+                node.events()
+                        .createDeployment()
+                        .tenantId(tenant)
+                        .addString("shop" + extension, content)
+                        .deploy();
+            }
+        }
+        return this;
+    }
+
+    public List<ModelFinding> findings() {
+        return node.pubsub.inbox().checkModels();
+    }
+
+    /** Returns each finding as {@code CODE:element}. */
+    public List<String> found() {
+        return findings().stream()
+                .map(finding -> finding.code() + ":" + finding.element())
+                .toList();
+    }
+
+    public void undeployAll() {
+        processes().createDeploymentQuery().list().forEach(deployment -> processes()
+                .deleteDeployment(deployment.getId(), true));
+        node.events().createDeploymentQuery().list().forEach(deployment -> node.events()
+                .deleteDeployment(deployment.getId()));
+    }
+
+    private RepositoryService processes() {
+        return node.engine.getRepositoryService();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+        server.close();
+    }
+}

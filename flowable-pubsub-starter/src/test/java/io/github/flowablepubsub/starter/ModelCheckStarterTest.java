@@ -1,0 +1,63 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.server.ModelAssertions;
+import org.flowable.engine.ProcessEngine;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The model check on auto-deployed files, whose process waits without a correlation parameter. */
+@Tag("extended")
+class ModelCheckStarterTest {
+
+    private static final String WRONG_PROCESS =
+            "--flowable.process-definition-location-prefix=classpath*:/uncorrelated/";
+    private static final String FAIL = "--flowable.pubsub.model-check.mode=fail";
+
+    private final TestApp app = new TestApp();
+
+    @AfterEach
+    void stop() {
+        app.close();
+    }
+
+    @Test
+    void byDefaultTheAppStartsAndReportsTheFinding() {
+        try (ConfigurableApplicationContext context = app.run(WRONG_PROCESS)) {
+            assertThat(context.getBean(PubSubInboxService.class).modelFindings())
+                    .extracting(ModelFinding::file, ModelFinding::element)
+                    .containsExactly(tuple("auftrag.bpmn20.xml", "warten"));
+            HealthView health = new HealthView(context.getBean("flowablePubSubHealthIndicator"));
+            assertThat(health.details().get("modelFindings")).asString().contains("MISSING_CORRELATION", "warten");
+            assertThat(health.details().get("warnings")).asString().contains("any order's message");
+            assertThatThrownBy(() -> ModelAssertions.assertNoFindings(context.getBean(ProcessEngine.class)))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContaining("warten");
+        }
+    }
+
+    @Test
+    void inTheModeFailTheAppDoesNotStart() {
+        assertThatThrownBy(() -> app.run(WRONG_PROCESS, FAIL).close())
+                .rootCause()
+                .hasMessageContainingAll(
+                        "MISSING_CORRELATION in auftrag.bpmn20.xml, at warten", "model-check.mode is fail");
+    }
+
+    @Test
+    void anIgnoredFindingLetsItStart() {
+        try (ConfigurableApplicationContext context = app.run(
+                WRONG_PROCESS,
+                FAIL,
+                "--flowable.pubsub.model-check.ignore=NO_RECEIVER:other,MISSING_CORRELATION:warten")) {
+            ModelAssertions.assertNoFindings(context.getBean(ProcessEngine.class));
+        }
+    }
+}
