@@ -2,6 +2,7 @@
 import { get } from "./api.js";
 import { showChannels, showNotices } from "./channels.js";
 import { showDay } from "./chart.js";
+import { showFindings } from "./findings.js";
 import { showGroups } from "./groups.js";
 import { loadMessages, showList } from "./list.js";
 import { byId, count, el, fill, section } from "./page.js";
@@ -16,12 +17,15 @@ const REFRESH_MILLIS = 15_000;
  */
 export function overviewView(view, filter) {
   const [verdict, overdue, unsent, groups, inbound, outbound, chart, list] = ["verdict", "overdue", "unsent", "groups", "channels", "channels", "chart", "list"].map(section);
-  view.append(verdict, overdue, unsent, el("div", { class: "columns" }, groups, el("div", {}, inbound, outbound, chart)), list);
+  const findings = section("findings");
+  view.append(verdict, findings, overdue, unsent, el("div", { class: "columns" }, groups, el("div", {}, inbound, outbound, chart)), list);
   view.removeAttribute("aria-busy");
   const load = () => {
     const [counts, waits, sends, node] = ["/groups", "/instances/overdue?limit=10", "/sends/unsent?limit=10", "/channels"].map(get);
+    const found = get("/findings");
     return Promise.all([
-      fill(verdict, Promise.all([counts, waits, sends]), (all) => showVerdict(...all)),
+      fill(verdict, Promise.all([counts, waits, sends, found]), (all) => showVerdict(...all)),
+      fill(findings, found, showFindings),
       fill(overdue, waits, ({ instances }) => showWaits("Overdue instances", instances)),
       fill(unsent, sends, (response) => showUnsent(response.unsent)),
       fill(groups, counts, showGroups),
@@ -58,8 +62,9 @@ function refresh(view, load) {
  * @param {Groups} counts
  * @param {Waits} overdue
  * @param {Sends} sends
+ * @param {{findings: unknown[]}} modelCheck
  */
-function showVerdict({ groups, complete }, overdue, sends) {
+function showVerdict({ groups, complete }, overdue, sends, modelCheck) {
   /** @param {Group[]} some */
   const messages = (some) => some.reduce((sum, group) => sum + group.messages, 0);
   const problems = Object.entries({
@@ -67,6 +72,7 @@ function showVerdict({ groups, complete }, overdue, sends) {
     "failed send": sends.channels.reduce((sum, { failing, deadLettered }) => sum + failing + deadLettered, 0),
     "parked message": messages(groups.filter(({ state }) => state === "PARKED")),
     "failing message": messages(groups.filter(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"))),
+    "model finding": modelCheck.findings.length,
   }).filter(([, number]) => number > 0);
   return [
     el("h2", { class: problems.length > 0 && "alarm" }, problems.map(([what, number]) => count(number, what)).join(", ") || "Nothing is overdue, failing or parked"),
