@@ -34,6 +34,7 @@ public final class Bench {
         programs.put("slow", SlowStepBench::run);
         programs.put("bulk", BulkBench::run);
         programs.put("channels", ChannelsBench::run);
+        programs.put("models", ModelCheckBench::run);
         return programs;
     }
 
