@@ -14,7 +14,10 @@ import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventPayload;
 
-/** Guards Flowable's serializers: the one for JSON truncates numbers silently, and the one for XML fails on null. */
+/**
+ * Guards Flowable's serializers: the one for JSON truncates numbers silently, the one for XML fails on null, and both
+ * write dates and doubles as Java prints them.
+ */
 record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements OutboundEventSerializer {
     private static final Set<String> CONVERTED = Set.of("integer", "long", "double", "boolean");
 
@@ -23,7 +26,7 @@ record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements Ou
         List<EventPayloadInstance> fields = new ArrayList<>();
         for (EventPayloadInstance field : event.getPayloadInstances()) {
             EventPayload definition = field.getEventPayloadDefinition();
-            if (!xml && field.getValue() != null && !definition.isNotForBody()) {
+            if (field.getValue() != null && !definition.isNotForBody()) {
                 fields.add(new EventPayloadInstanceImpl(definition, exact(event, definition, field.getValue())));
             } else if (!xml || field.getValue() != null) {
                 fields.add(field);
@@ -32,9 +35,11 @@ record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements Ou
         return stock.serialize(new EventInstanceImpl(event.getEventKey(), fields, event.getTenantId()));
     }
 
-    private static Object exact(EventInstance event, EventPayload field, Object value) {
+    private Object exact(EventInstance event, EventPayload field, Object value) {
         String type = String.valueOf(field.getType());
-        if (type.equals("json") && value instanceof String text && !text.isBlank()) {
+        if (xml || type.equals("string")) {
+            return OutboundText.of(value);
+        } else if (type.equals("json") && value instanceof String text && !text.isBlank()) {
             try {
                 return FlowableJson.parse(text);
             } catch (UnreadableException quotesTheValue) {

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.AttributeRules;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.channel.OutboundChannelConfig.OrderingKey;
+import io.github.flowablepubsub.channel.OutboundText;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.pipeline.MessageKeys;
@@ -58,7 +59,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         Map<String, String> attributes = new HashMap<>(channel.attributes());
         event.getHeaders().forEach((name, value) -> {
             if (value != null) {
-                attributes.put(name, value.toString());
+                attributes.put(name, OutboundText.ofAttribute(name, value));
             }
         });
         if (channel.eventKeyAttribute() != null) {
@@ -75,7 +76,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
                     PubsubMessage.newBuilder().setData(data(event.getBody())).putAllAttributes(attributes);
             Object key = orderingKey(event);
             if (key != null) {
-                message.setOrderingKey(key.toString());
+                message.setOrderingKey(OutboundText.of(key));
             }
             publisher.publish(connections, channel, message.build());
         });
@@ -94,7 +95,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         attributes.putIfAbsent("ce-type", Objects.requireNonNullElse(context.type(), event.getEventKey()));
         Object subject = field(event, "cloudEvents.subjectField", context.subjectField());
         if (subject != null && !subject.toString().isEmpty()) {
-            attributes.putIfAbsent("ce-subject", subject.toString());
+            attributes.putIfAbsent("ce-subject", OutboundText.of(subject));
         }
         String contentType = attributes.getOrDefault("content-type", attributes.get("ce-datacontenttype"));
         if (contentType == null

@@ -182,6 +182,9 @@ final class CaseRun implements AutoCloseable {
     @Override
     public void close() {
         log.close();
+        Lab.eventually(
+                "the send jobs to end",
+                () -> engine.getManagementService().createJobQuery().count() == 0);
         engine.getRepositoryService().createDeploymentQuery().list().forEach(deployment -> engine.getRepositoryService()
                 .deleteDeployment(deployment.getId(), true));
         engine.getManagementService().createDeadLetterJobQuery().list().forEach(job -> engine.getManagementService()

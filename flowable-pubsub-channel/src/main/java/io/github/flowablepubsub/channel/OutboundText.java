@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.channel;
+
+import io.github.flowablepubsub.Internal;
+import java.math.BigDecimal;
+import java.sql.Time;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
+import java.util.Calendar;
+import java.util.Date;
+
+/** Turns the values of outbound events into text that any receiver can parse: RFC 3339 for times, and plain digits. */
+@Internal
+public final class OutboundText {
+
+    /** Beyond this, a number keeps its exponent, because its digits could fill the heap. */
+    private static final int MAX_SCALE = 1000;
+
+    private OutboundText() {}
+
+    /** Returns the text of a value in a body, an attribute or an ordering key. */
+    public static String of(Object value) {
+        if (value instanceof Double || value instanceof Float || value instanceof BigDecimal) {
+            return plainDigits((Number) value);
+        } else if (value instanceof java.sql.Date
+                || value instanceof Time) { // only a day or a time, already in ISO form
+            return value.toString();
+        } else if (value instanceof Date date) {
+            return date.toInstant().toString();
+        } else if (value instanceof Calendar calendar) {
+            return calendar.toInstant().toString();
+        } else if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) { // toString omits zero seconds
+            return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format((TemporalAccessor) value);
+        } else if (value instanceof LocalDateTime time) {
+            return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time);
+        }
+        return value.toString();
+    }
+
+    /** Returns the text of an attribute. CloudEvents requires an offset in {@code ce-time}, so a local time gets the JVM's. */
+    public static String ofAttribute(String name, Object value) {
+        return of(
+                name.equals("ce-time") && value instanceof LocalDateTime time
+                        ? time.atZone(ZoneId.systemDefault())
+                        : value);
+    }
+
+    private static String plainDigits(Number number) {
+        String text = number.toString();
+        if (!text.contains("E")) {
+            return text;
+        }
+        BigDecimal digits = number instanceof BigDecimal exact ? exact : new BigDecimal(text).stripTrailingZeros();
+        return Math.abs((long) digits.scale()) > MAX_SCALE ? text : digits.toPlainString();
+    }
+}
