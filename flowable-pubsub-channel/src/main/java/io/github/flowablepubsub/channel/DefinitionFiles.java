@@ -7,6 +7,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.ByteOrderMark;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.eventregistry.api.EventDeployment;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
@@ -51,38 +52,39 @@ public final class DefinitionFiles {
 
     static void prepare(EventResourceEntity file) {
         stripMark(file);
-        if (file.getName().endsWith(".channel")) {
-            checkSyntax(file.getName(), new String(file.getBytes(), StandardCharsets.UTF_8));
+        EventRegistryEngineConfiguration registry = CommandContextUtil.getEventRegistryConfiguration();
+        String name = file.getName();
+        if (name.endsWith(".event")) {
+            checkSyntax("Event file " + name, text(file), registry.getEventJsonConverter()::convertToEventModel);
+        } else if (name.endsWith(".channel") && text(file).replace("\0", "").contains(PubSubInboundChannelModel.TYPE)) {
+            checkSyntax("Channel file " + name, text(file), registry.getChannelJsonConverter()::convertToChannelModel);
         }
     }
 
-    private static void checkSyntax(String name, String text) {
-        if (!text.replace("\0", "").contains(PubSubInboundChannelModel.TYPE)) {
-            return;
-        }
+    private static String text(EventResourceEntity file) {
+        return new String(file.getBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static void checkSyntax(String file, String text, Function<String, ?> flowable) {
         try {
             ChannelConfigReader.MAPPER
                     .reader()
                     .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .readTree(text);
         } catch (JsonProcessingException e) {
-            if (!flowableAccepts(text)) {
+            if (!accepts(flowable, text)) {
                 JsonLocation at = e.getLocation();
                 String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
                 String problem = text.contains("\0") ? "save it as UTF-8" : e.getOriginalMessage();
-                throw new FlowableIllegalArgumentException(
-                        "Channel file " + name + " is not valid JSON" + where + ": " + problem, e);
+                throw new FlowableIllegalArgumentException(file + " is not valid JSON" + where + ": " + problem, e);
             }
         }
     }
 
-    /** Returns whether Flowable can parse the channel file; its mapper may be more lenient than the plugin's. */
-    private static boolean flowableAccepts(String text) {
+    /** Returns whether Flowable can parse the file; its mapper may be more lenient than the plugin's. */
+    private static boolean accepts(Function<String, ?> flowable, String text) {
         try {
-            return CommandContextUtil.getEventRegistryConfiguration()
-                            .getChannelJsonConverter()
-                            .convertToChannelModel(text)
-                    != null;
+            return flowable.apply(text) != null;
         } catch (RuntimeException refused) {
             return false;
         }
