@@ -7,7 +7,7 @@ package io.github.flowablepubsub.channel;
  * @param maxDepth maximum levels of nesting
  * @param maxTokens maximum number of tokens: names, values, brackets and tags
  * @param maxTreeTokens maximum number of tokens that fields and beans may load into memory
- * @param maxInflatedBytes maximum size of a gzip body when inflated
+ * @param maxInflatedBytes maximum size of a gzip or zlib body when inflated
  */
 public record BodyLimits(
         @Property(value = "Levels of nesting in a body.", min = "1", max = "1000") int maxDepth,
@@ -15,7 +15,7 @@ public record BodyLimits(
                 long maxTokens,
         @Property(value = "Tokens of a body that fields and beans may load into memory.", min = "1", max = "2147483647")
                 long maxTreeTokens,
-        @Property("Size of a gzip body when inflated.") ByteSize maxInflatedBytes) {
+        @Property("Size of a gzip or zlib body when inflated.") ByteSize maxInflatedBytes) {
 
     static BodyLimits defaults() {
         return ChannelConfigReader.MAPPER.convertValue(

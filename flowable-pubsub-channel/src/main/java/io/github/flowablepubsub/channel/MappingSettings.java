@@ -4,7 +4,10 @@ import com.google.common.base.CharMatcher;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.Mapping;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** {@code mapping}: where the fields of events are in a message. */
@@ -12,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 public record MappingSettings(
         @Property("JSON pointer or XPath under which fields are looked up by name.") @Nullable String root,
         @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,
-        @Property("By event key: root and fields that override the channel's.") Map<String, MappingSettings> events) {
+        @Property("Fields of type json that are always an array, for none, one or many values.") List<String> lists,
+        @Property("By event key: root, fields and further lists for that event.") Map<String, MappingSettings> events) {
 
-    /** Copies the maps; null becomes an empty map. */
+    /** Copies the collections; null becomes an empty one. */
     public MappingSettings {
         fields = fields == null ? Map.of() : Map.copyOf(fields);
+        lists = lists == null ? List.of() : List.copyOf(lists);
         events = events == null ? Map.of() : Map.copyOf(events);
     }
 
@@ -24,7 +29,9 @@ public record MappingSettings(
         MappingSettings event = events.getOrDefault(eventKey, this);
         Map<String, String> merged = new HashMap<>(fields);
         merged.putAll(event.fields);
+        Set<String> allLists = new LinkedHashSet<>(lists);
+        allLists.addAll(event.lists);
         String path = event.root == null ? root : event.root;
-        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged);
+        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged, allLists);
     }
 }

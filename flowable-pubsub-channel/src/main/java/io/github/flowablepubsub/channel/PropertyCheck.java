@@ -223,7 +223,7 @@ final class PropertyCheck {
 
     /** Returns the properties of a section that its {@code events} entries may override. */
     static Set<String> ofAnEvent(Class<?> section) {
-        return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields");
+        return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields", "lists");
     }
 
     private ObjectNode texts(String path, JsonNode json, RecordComponent property) {

@@ -47,7 +47,7 @@ public record RegisteredChannel(
                 || schema.canFill(mapping == null ? Mapping.NONE : mapping.of(eventKey), fieldNameOrJsonPointer);
     }
 
-    /** Returns the extra bytes that a gzip body takes while it is read; 0 for an uncompressed body. */
+    /** Returns the extra bytes that a compressed body takes while it is read; 0 for an uncompressed body. */
     public long inflatedSize(ByteString body) {
         return Gzip.inflatedSize(body, config.readingLimits());
     }

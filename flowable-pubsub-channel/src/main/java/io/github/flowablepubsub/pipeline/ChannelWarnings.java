@@ -4,31 +4,105 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.MappingSettings;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.NearMiss;
+import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.model.EventPayload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Warns where a channel file and its events do not fit together: once per event definition and deployed channel. */
+/**
+ * Warns where a channel file, its events and its messages do not fit together: once per deployed channel and event
+ * definition or field.
+ */
 final class ChannelWarnings {
     private static final Logger log = LoggerFactory.getLogger(ChannelWarnings.class);
 
+    private static final String NOT_DEDUPLICATED = "is not deduplicated";
+
     private final LogLimit<String> checked = LogLimit.once();
     private final LogLimit<String> hinted = LogLimit.once();
+    private final LogLimit<String> emptyFields = LogLimit.once();
+    private final LogLimit<String> suspectFields = LogLimit.once();
+    private final LogLimit<String> absentAttributes = LogLimit.once();
 
-    void missingFields(RegisteredChannel channel, EventDefinitions.Known event, String messageId, String hint) {
-        log.atLevel(hinted.allows(event.id()) ? Level.WARN : Level.DEBUG)
+    void missingFields(
+            RegisteredChannel channel, EventDefinitions.Known event, String messageId, Map<String, String> hints) {
+        boolean first = hinted.allows(event.id());
+        log.atLevel(first ? Level.WARN : Level.DEBUG)
                 .log(
                         "Message {} of channel {} lacks fields of event {}: {}. Further such messages are logged at DEBUG",
                         messageId,
                         channel.id(),
                         event.model().getKey(),
-                        hint);
+                        String.join(". ", hints.values()));
+        if (first) {
+            hints.keySet().forEach(emptyFields::allows); // they have had their warning
+        }
+    }
+
+    /**
+     * Warns about the fields that the message lacks although the channel file names them.
+     *
+     * @param mapped selects the fields that the mapping expects in this message
+     */
+    void emptyFields(
+            RegisteredChannel channel,
+            Incoming message,
+            PayloadReader fields,
+            Predicate<EventPayload> mapped,
+            ReadResult reading) {
+        KeySource by = channel.options().deduplication();
+        boolean lacksKey =
+                by.type() == KeySource.Type.PAYLOAD && MessageKeys.dedupKey(reading, by, message.attributes()) == null;
+        Predicate<String> isKey = name -> lacksKey && name.equals(by.name());
+        fields.explainMissing(field ->
+                        (mapped.test(field) || isKey.test(field.getName())) && emptyFields.allows(field.getName()))
+                .forEach((name, hint) ->
+                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint));
+    }
+
+    void suspectValues(RegisteredChannel channel, Incoming message, Map<String, String> hints) {
+        hints.forEach((name, hint) -> {
+            if (suspectFields.allows(name)) {
+                warnOnce(channel, message, "has a suspect value", hint);
+            }
+        });
+    }
+
+    void checkDeduplicationAttribute(RegisteredChannel channel, Incoming message) {
+        KeySource by = channel.options().deduplication();
+        if (by.type() == KeySource.Type.ATTRIBUTE
+                && !message.attributes().containsKey(by.name())
+                && absentAttributes.allows(by.name())) {
+            String similar = NearMiss.closest(by.name(), message.attributes().keySet())
+                    .map(name -> ", but attribute " + Texts.printable(name) + " exists")
+                    .orElse("");
+            warnOnce(
+                    channel,
+                    message,
+                    NOT_DEDUPLICATED,
+                    "attribute " + by.name() + " is absent" + similar
+                            + "; fix the publisher or policy.deduplication.key");
+        }
+    }
+
+    private static void warnOnce(RegisteredChannel channel, Incoming message, String problem, String hint) {
+        log.warn(
+                "Message {} of channel {} {}: {}. Further such messages are not logged",
+                message.messageId(),
+                channel.id(),
+                problem,
+                hint);
     }
 
     /**
@@ -71,9 +145,14 @@ final class ChannelWarnings {
         if (namesNoneOf(channel.options().order(), KeySource.Type.PARAMETER, parameters)) {
             options.add("policy.order " + config.policy().order());
         }
-        mappedFor(config, eventKey).stream()
+        Mapping mapping = mappedFor(config, eventKey);
+        mapping.fields().keySet().stream()
                 .filter(name -> !names.contains(name))
                 .forEach(name -> options.add("the mapping of field " + name));
+        mapping.lists().stream()
+                .filter(name -> fields.stream()
+                        .noneMatch(field -> field.getName().equals(name) && "json".equals(field.getType())))
+                .forEach(name -> options.add("the json field " + name + " in mapping.lists"));
         return options;
     }
 
@@ -82,18 +161,18 @@ final class ChannelWarnings {
     }
 
     /**
-     * Returns the mapped fields that the event must declare. In a channel with several events the shared fields are
+     * Returns the mapping whose fields the event must declare. In a channel with several events the shared fields are
      * left out, because each event may use only some.
      */
-    private static Set<String> mappedFor(ChannelConfig config, String eventKey) {
+    private static Mapping mappedFor(ChannelConfig config, String eventKey) {
         MappingSettings mapping = config.mapping();
         ChannelConfig.KeyDetection detection = config.channelEventKeyDetection();
         if (mapping == null) {
-            return Set.of();
+            return Mapping.NONE;
         } else if (config.eventKeyAttribute() == null && detection != null && detection.fixedValue() != null) {
-            return mapping.of(eventKey).fields().keySet();
+            return mapping.of(eventKey);
         }
         MappingSettings event = mapping.events().get(eventKey);
-        return event == null ? Set.of() : event.fields().keySet();
+        return event == null ? Mapping.NONE : event.of(eventKey);
     }
 }

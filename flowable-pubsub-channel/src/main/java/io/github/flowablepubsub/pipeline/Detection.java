@@ -5,8 +5,10 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.KeyDetection;
 import io.github.flowablepubsub.channel.ChannelConfig.TenantDetection;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.reading.Body;
+import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.UnreadableException;
 import java.util.ArrayList;
@@ -23,22 +25,39 @@ record Detection(
         BodyFormat format,
         DefaultInboundEventProcessingPipeline<Object> pipeline,
         FlowableEventInfo<Object> message,
-        Body body) {
+        Body body,
+        boolean emptyBody) {
+
+    /** The event key of an empty body that names no event, such as a Debezium tombstone. */
+    private static final String EMPTY_BODY = "(empty body)";
 
     String eventKey() {
         String attribute = config.eventKeyAttribute();
         Object named = attribute == null ? null : message.getHeaders().get(attribute);
         String key = named == null ? detectKey() : named.toString();
         if (key == null || key.isBlank() || key.equals("null")) { // Flowable 7.2 reads a JSON null as the text "null"
+            if (emptyBody && attribute == null) { // with an attribute, its name is the likelier mistake
+                return keyOfEmptyBody();
+            }
             throw new UnreadableException(
                     "No event key was found in the message; fix the publisher, or " + keySources());
         }
+        key = key.strip();
         // PostgreSQL refuses a query with a NUL character, and aborts the whole transaction.
         if (!Keys.column(key).equals(key)) {
             throw new UnreadableException("The event key of the message has " + key.length()
                     + " characters, or ones that no event definition's key can have; check " + keySources());
         }
         return key;
+    }
+
+    private String keyOfEmptyBody() {
+        if (config.policy().parking().onUnknownEvent() != OnNoMatch.DISCARD) {
+            throw new UnreadableException("No event key was found in the message, whose body is empty. If it is a"
+                    + " tombstone, set policy.parking.onUnknownEvent to discard; else fix the publisher, or "
+                    + keySources());
+        }
+        return EMPTY_BODY;
     }
 
     private @Nullable String detectKey() {
@@ -71,6 +90,16 @@ record Detection(
                             : " (" + Objects.requireNonNullElse(location.child(), location.path()) + ")"));
         }
         return String.join(" or ", sources);
+    }
+
+    /** Returns whether the channel reads both content modes of CloudEvents, and the message is in binary mode. */
+    boolean isBinaryModeOfEnvelope() {
+        KeyDetection detection = config.channelEventKeyDetection();
+        return format == BodyFormat.JSON
+                && CloudEvents.TYPE.equals(config.eventKeyAttribute())
+                && message.getHeaders().containsKey(CloudEvents.TYPE)
+                && detection != null
+                && ("type".equals(detection.jsonField()) || "/type".equals(detection.jsonPointerExpression()));
     }
 
     @Nullable

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.MapMaker;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
@@ -10,6 +12,7 @@ import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;
+import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.Decoder;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.reading.FlowableJson;
@@ -136,7 +139,8 @@ public final class MessageReader {
                 ? open(pipeline, channel, message, fetched)
                 : Body.deserialized(pipeline.deserialize(event.getBody()));
         FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
-        Detection detection = new Detection(config, channel.options().format(), pipeline, info, body);
+        Detection detection =
+                new Detection(config, channel.options().format(), pipeline, info, body, message.body().length == 0);
         String key = detection.eventKey();
         if (retained != null && config.eventFilterDelegateExpression() != null) {
             body.validate();
@@ -154,16 +158,29 @@ public final class MessageReader {
             body.validate();
             return new ReadResult.UnknownEvent(key);
         }
-        PayloadReader fields = readFields(detection, message, definition, tenantId);
+        Mapping configured = config.mapping() == null
+                ? Mapping.NONE
+                : config.mapping().of(definition.model().getKey());
+        Mapping mapping = detection.isBinaryModeOfEnvelope()
+                ? CloudEvents.inBinaryMode(configured, definition.model(), body)
+                : configured;
+        PayloadReader fields = readFields(detection, mapping, message, definition, tenantId);
         JsonVariables.requireExact(fields.payload(), beans.registry());
-        String hint = diagnose(fields, config, fetched);
-        if (hint != null) {
-            warningsOf(channel).missingFields(channel, definition, message.messageId(), hint);
+        ChannelWarnings warn = warningsOf(channel);
+        Predicate<EventPayload> expected = expectedFields(config, fetched);
+        Map<String, String> missing = isFilledByBean(fields, config) ? Map.of() : fields.diagnose(expected);
+        if (!missing.isEmpty()) {
+            warn.missingFields(channel, definition, message.messageId(), missing);
         }
+        Map<String, String> suspect = fields.suspectValues();
+        warn.suspectValues(channel, message, suspect);
+        String hint = Strings.emptyToNull(String.join(". ", Iterables.concat(missing.values(), suspect.values())));
+
         EventInstance instance = new EventInstanceImpl(definition.model().getKey(), fields.payload(), tenantId);
         ReadResult reading = events(pipeline.transform(instance), channel, message, hint);
         if (reading instanceof ReadResult.Events read) {
-            warningsOf(channel).checkOptions(channel, definition, read.events().get(0));
+            warn.checkOptions(channel, definition, read.events().get(0));
+            warn.emptyFields(channel, message, fields, expected.and(configured::names), reading);
         }
         return reading;
     }
@@ -192,11 +209,13 @@ public final class MessageReader {
      * Reads an event's fields from the attributes, then from the body, and the rest with the application's extractors.
      */
     private PayloadReader readFields(
-            Detection source, Incoming message, EventDefinitions.Known definition, @Nullable String tenantId) {
+            Detection source,
+            Mapping mapping,
+            Incoming message,
+            EventDefinitions.Known definition,
+            @Nullable String tenantId) {
         ChannelConfig config = source.config();
         EventModel event = definition.model();
-        Mapping mapping =
-                config.mapping() == null ? Mapping.NONE : config.mapping().of(event.getKey());
         boolean channelExtractor = config.payloadExtractorDelegateExpression() != null;
         boolean extractors = channelExtractor || (hasEngineExtractor() && source.format() != BodyFormat.RAW);
         Predicate<EventPayload> readHere =
@@ -225,17 +244,18 @@ public final class MessageReader {
                 || (byType != null && byType.containsKey(PubSubInboundChannelModel.TYPE));
     }
 
-    private static @Nullable String diagnose(PayloadReader fields, ChannelConfig config, boolean fetched) {
+    private static boolean isFilledByBean(PayloadReader fields, ChannelConfig config) {
         // A transformer with the full payload may fill the fields, for example by splitting an array.
         boolean transformed = config.eventTransformerDelegateExpression() != null
                 && fields.payload().stream()
                         .anyMatch(field -> field.getEventPayloadDefinition().isFullPayload());
-        if (transformed || config.payloadExtractorDelegateExpression() != null) {
-            return null;
-        }
+        return transformed || config.payloadExtractorDelegateExpression() != null;
+    }
+
+    /** Selects the fields that the message itself should have. The reference of a claim check has only the keys. */
+    private static Predicate<EventPayload> expectedFields(ChannelConfig config, boolean fetched) {
         boolean reference = config.claimCheckDelegateExpression() != null && !fetched;
-        return fields.diagnose(
-                field -> !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter()));
+        return field -> !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter());
     }
 
     private ReadResult events(
@@ -243,6 +263,7 @@ public final class MessageReader {
         if (events.isEmpty()) {
             return new ReadResult.Filtered();
         }
+        warningsOf(channel).checkDeduplicationAttribute(channel, message);
         return new ReadResult.Events(
                 events.stream()
                         .map(event -> withMetadata((EventInstance) event.getEventObject(), channel.config(), message))

@@ -12,7 +12,7 @@ public sealed interface ReadResult {
     /**
      * The message was read into one or more events.
      *
-     * @param hint why fields are missing and how to fix that, without values; null when there is nothing to report
+     * @param hint why fields are missing or suspect, and how to fix that, without values; null when there is nothing to report
      */
     record Events(List<EventInstance> events, @Nullable String hint) implements ReadResult {
         /** Creates a result without a hint about missing fields. */

@@ -33,16 +33,10 @@ public abstract class Body {
     /** Throws {@link UnreadableException} if the body is malformed or past a limit. */
     public void validate() {}
 
-    /**
-     * Returns the event key or tenant at a location; null if there is none. As in Flowable, a JSON pointer only finds
-     * strings.
-     */
+    /** Returns the event key or tenant at a location; null if there is no single value. */
     public @Nullable String text(Location location) {
         Value value = find(List.of(location)).get(location);
-        if (value == null || (location.child() == null && value.kind() != Kind.TEXT)) {
-            return null;
-        }
-        return value.text();
+        return value == null ? null : value.text();
     }
 
     /** Returns the values at the given locations, without entries for those that do not exist. */

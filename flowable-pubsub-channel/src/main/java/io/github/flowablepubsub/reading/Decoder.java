@@ -18,12 +18,14 @@ public interface Decoder {
     /** Returns a JSON decoder with the syntax extensions that the engine's own deserializer accepts. */
     static Decoder json(Consumer<String> engineDeserializer) {
         JsonFactory syntax = JsonSyntax.acceptedBy(engineDeserializer);
-        return (body, attributes, limits) -> new TreeBody(JsonSource.of(Gzip.inflate(body, limits), syntax), limits);
+        return (body, attributes, limits) ->
+                new JsonBody(JsonSource.of(Gzip.inflateText(body, limits), syntax), limits);
     }
 
     /** Returns an XML decoder that refuses document type declarations. */
     static Decoder xml() {
-        return (body, attributes, limits) -> new XmlBody(new XmlParser(Gzip.inflate(body, limits), limits));
+        return (body, attributes, limits) ->
+                new XmlBody(new XmlParser(Gzip.inflateText(body, limits), attributes, limits));
     }
 
     /** Returns a decoder that leaves the body unparsed, as text or bytes. */

@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.reading;
 
 import com.google.common.base.CharMatcher;
+import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,10 +21,17 @@ final class FieldSearch {
     private static final Pattern IDENTIFIER = Pattern.compile("@?[A-Za-z_][A-Za-z_-]{0,40}[0-9]?");
 
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf("_-@ ");
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
+
+    /** The most names kept for one object, which may be a large map. */
+    private static final int MAX_MEMBERS = 1000;
 
     private final Set<String> wanted;
     private final List<String> path = new ArrayList<>();
     private final Map<String, List<String>> found = new HashMap<>();
+
+    /** The names of the members at each beginning of the expected paths. */
+    private final Map<List<String>, Set<String>> members = new HashMap<>();
 
     FieldSearch(Collection<String> fields) {
         wanted = fields.stream().map(FieldSearch::normalize).collect(Collectors.toSet());
@@ -33,8 +42,22 @@ final class FieldSearch {
         return SEPARATORS.removeFrom(name).toLowerCase(Locale.ROOT);
     }
 
+    /** Registers a path, by its steps, for which {@link #nearMiss} will be asked. */
+    void expect(List<String> steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            members.putIfAbsent(steps.subList(0, i), new LinkedHashSet<>());
+        }
+    }
+
     /** Descends into a member, or into an array element if the name is null. The first call is for the body itself. */
     void enter(@Nullable String name) {
+        if (name != null) {
+            members.forEach((parent, names) -> {
+                if (names.size() < MAX_MEMBERS && isAt(parent)) {
+                    names.add(name);
+                }
+            });
+        }
         path.add(name == null ? "*" : name);
         String key = name == null ? "" : normalize(name);
         if (wanted.contains(key)) {
@@ -43,6 +66,41 @@ final class FieldSearch {
                 found.put(key, List.copyOf(path));
             }
         }
+    }
+
+    private boolean isAt(List<String> steps) {
+        if (steps.size() != path.size() - 1) {
+            return false;
+        }
+        for (int i = 0; i < steps.size(); i++) {
+            if (!steps.get(i).equals(path.get(i + 1)) && !isAnyElement(steps.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isAnyElement(String step) {
+        return step.equals("*") || DIGITS.matchesAllOf(step);
+    }
+
+    /** Returns the path up to its first step that the body lacks, with a similar name in its place; null if none is. */
+    @Nullable
+    String nearMiss(List<String> steps, Set<String> except) {
+        for (int i = 0; i < steps.size(); i++) {
+            List<String> parent = steps.subList(0, i);
+            Set<String> names = members.getOrDefault(parent, Set.of());
+            if (!isAnyElement(steps.get(i)) && !names.contains(steps.get(i))) {
+                String prefix = parent.stream().map(step -> "/" + step).collect(Collectors.joining());
+                List<String> candidates = names.stream()
+                        .filter(name -> IDENTIFIER.matcher(name).matches() && !except.contains(name))
+                        .toList();
+                return NearMiss.closest(steps.get(i), candidates, FieldSearch::normalize)
+                        .map(name -> prefix + "/" + name)
+                        .orElse(null);
+            }
+        }
+        return null;
     }
 
     void leave() {

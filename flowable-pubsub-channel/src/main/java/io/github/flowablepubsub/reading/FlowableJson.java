@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.reading;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
 import java.lang.reflect.Constructor;
@@ -94,11 +93,7 @@ public final class FlowableJson {
     }
 
     static @Nullable Object at(Object tree, Location location) {
-        JsonPointer pointer = JsonPointer.compile(location.path());
-        if (location.child() != null) {
-            pointer = pointer.appendProperty(location.child());
-        }
-        Object node = call(AT, tree, pointer.toString());
+        Object node = call(AT, tree, location.pointer());
         return MISSING.isInstance(node) ? null : node;
     }
 

@@ -6,27 +6,36 @@ import io.github.flowablepubsub.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
+import java.util.zip.ZipException;
 
-/** Inflates gzip bodies. They are recognised by their magic number, because publishers do not agree on an attribute. */
+/** Inflates gzip and zlib bodies. They are recognised by their header, because publishers do not agree on an attribute. */
 @Internal
 public final class Gzip {
-    private static final ByteString MAGIC = ByteString.copyFrom(new byte[] {0x1f, (byte) 0x8b, 8});
+
+    private static final ByteString GZIP_MAGIC = ByteString.copyFrom(new byte[] {0x1f, (byte) 0x8b, 8});
+
+    /** The first byte of zlib with the default window size. Neither JSON nor XML can begin with it. */
+    private static final byte USUAL_ZLIB = 0x78;
 
     private Gzip() {}
 
-    /** Returns the bytes that inflating the body allocates; 0 if it is not gzip, is corrupt, or exceeds the limit. */
+    /** Returns the bytes that inflating the body allocates; 0 if it is not compressed, is corrupt, or exceeds the limit. */
     public static int inflatedSize(ByteString body, Limits limits) {
         try {
-            return body.startsWith(MAGIC) ? measure(body, limits) : 0;
+            return isGzip(body) || beginsLikeZlib(body) ? measure(body, limits) : 0;
         } catch (IOException | UnreadableException e) {
             return 0; // the failure is reported when the body is read
         }
     }
 
-    /** Returns the inflated body; the same array if it is not gzip. */
+    /**
+     * Returns the inflated body; the same array if it is not compressed. Other data can begin like zlib, so only its
+     * checksum proves that a body is zlib.
+     */
     static byte[] inflate(byte[] bytes, Limits limits) {
         ByteString body = UnsafeByteOperations.unsafeWrap(bytes);
-        if (!body.startsWith(MAGIC)) {
+        if (!isGzip(body) && !beginsLikeZlib(body)) {
             return bytes;
         }
         try (InputStream in = open(body)) {
@@ -34,8 +43,38 @@ public final class Gzip {
             in.readNBytes(inflated, 0, inflated.length);
             return inflated;
         } catch (IOException e) {
-            throw new UnreadableException("The gzip body is truncated or corrupt; fix the publisher", e);
+            if (isGzip(body)) {
+                throw new UnreadableException("The gzip body is truncated or corrupt; fix the publisher", e);
+            }
+            return bytes;
         }
+    }
+
+    /** Inflates a JSON or XML body, where a zlib header can't be a coincidence. */
+    static byte[] inflateText(byte[] bytes, Limits limits) {
+        byte[] inflated = inflate(bytes, limits);
+        if (inflated == bytes && beginsLikeZlib(UnsafeByteOperations.unsafeWrap(bytes)) && bytes[0] == USUAL_ZLIB) {
+            throw new UnreadableException("The zlib body is truncated or corrupt; fix the publisher");
+        }
+        return inflated;
+    }
+
+    /** Inflates only gzip, for a body that is passed on: applications that get zlib bytes inflate them themselves. */
+    static byte[] inflateGzip(byte[] bytes, Limits limits) {
+        return isGzip(UnsafeByteOperations.unsafeWrap(bytes)) ? inflate(bytes, limits) : bytes;
+    }
+
+    private static boolean isGzip(ByteString body) {
+        return body.startsWith(GZIP_MAGIC);
+    }
+
+    /** Checks the header of RFC 1950: the deflate method, a valid window size, no dictionary, and a multiple of 31. */
+    private static boolean beginsLikeZlib(ByteString body) {
+        if (body.size() < 2) {
+            return false;
+        }
+        int header = Byte.toUnsignedInt(body.byteAt(0)) << 8 | Byte.toUnsignedInt(body.byteAt(1));
+        return (header & 0x8f20) == 0x0800 && header % 31 == 0;
     }
 
     /**
@@ -55,6 +94,18 @@ public final class Gzip {
     }
 
     private static InputStream open(ByteString body) throws IOException {
-        return new GZIPInputStream(body.newInput());
+        if (isGzip(body)) {
+            return new GZIPInputStream(body.newInput());
+        }
+        return new InflaterInputStream(body.newInput()) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                int read = super.read(buffer, offset, length);
+                if (read < 0 && inf.getBytesRead() < body.size()) {
+                    throw new ZipException("Data follows the zlib stream");
+                }
+                return read;
+            }
+        };
     }
 }

@@ -27,7 +27,7 @@ public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxI
     }
 
     void checkInflatedBytes(long bytes) {
-        check(bytes, maxInflatedBytes, "maxInflatedBytes", "The gzip body is too large when inflated");
+        check(bytes, maxInflatedBytes, "maxInflatedBytes", "The compressed body is too large when inflated");
     }
 
     private static void check(long actual, long limit, String name, String problem) {

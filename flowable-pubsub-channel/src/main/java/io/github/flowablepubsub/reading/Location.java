@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import io.github.flowablepubsub.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -14,5 +15,17 @@ public record Location(String path, @Nullable String child) {
     /** Returns the location of the value at the path itself. */
     public static Location at(String path) {
         return new Location(path, null);
+    }
+
+    /** Returns the location in a JSON body as one pointer. */
+    String pointer() {
+        return child == null
+                ? path
+                : JsonPointer.compile(path).appendProperty(child).toString();
+    }
+
+    /** Returns whether this location in a JSON body is at or below a pointer. */
+    boolean isWithin(String pointer) {
+        return path.isEmpty() ? pointer.equals("/" + child) : (path + "/").startsWith(pointer + "/");
     }
 }

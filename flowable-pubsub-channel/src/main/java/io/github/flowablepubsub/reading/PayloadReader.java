@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the fields of one event from the attributes and the body of one message. */
 @Internal
 public final class PayloadReader {
+    private static final int MAX_DIAGNOSED = 3;
+
     private final EventModel event;
     private final Mapping mapping;
     private final Body body;
@@ -38,7 +42,7 @@ public final class PayloadReader {
             String name = mapping.attribute(field, body instanceof RawBody);
             String text = name == null ? null : attributes.get(name);
             if (text != null) {
-                put(asHeader(field), FieldTypes.read(event.getKey(), field, Value.ofAttribute(text)));
+                put(asHeader(field), FieldTypes.read(event.getKey(), field, shaped(field, Value.ofAttribute(text))));
             }
         }
     }
@@ -75,11 +79,15 @@ public final class PayloadReader {
         wanted.forEach((field, location) -> {
             Value value = found.get(location);
             if (value != null && transformer != null && body instanceof TreeBody) {
-                put(field, transformer.read(event.getKey(), field, value));
+                put(field, transformer.read(event.getKey(), field, shaped(field, value)));
             } else if (value != null) {
-                put(field, FieldTypes.read(event.getKey(), field, value));
+                put(field, FieldTypes.read(event.getKey(), field, shaped(field, value)));
             }
         });
+    }
+
+    private Value shaped(EventPayload field, Value value) {
+        return mapping.isList(field) ? value.asList() : value;
     }
 
     /** Adds what an application's extractor has found. */
@@ -91,7 +99,7 @@ public final class PayloadReader {
         add(new EventPayloadInstanceImpl(field, value));
     }
 
-    /** Returns the fields that were found, in the order of the event definition. */
+    /** Returns the fields that were found, and an empty array for each list that was not, in the order of the event definition. */
     public List<EventPayloadInstance> payload() {
         Map<String, EventPayloadInstance> rest = new LinkedHashMap<>(payload);
         List<EventPayloadInstance> ordered = new ArrayList<>();
@@ -99,6 +107,8 @@ public final class PayloadReader {
             EventPayloadInstance found = rest.remove(field.getName());
             if (found != null) {
                 ordered.add(found);
+            } else if (mapping.isList(field)) {
+                ordered.add(new EventPayloadInstanceImpl(field, FlowableJson.array()));
             }
         }
         ordered.addAll(rest.values());
@@ -117,13 +127,13 @@ public final class PayloadReader {
      * parameter is somewhere else.
      *
      * @param expected the fields that the message itself should have
-     * @return cause and fix without values; null when there is nothing to report
+     * @return cause and fix without values, by field; empty when there is nothing to report
      * @throws UnreadableException if the body is not an object with fields
      */
-    public @Nullable String diagnose(Predicate<EventPayload> expected) {
+    public Map<String, String> diagnose(Predicate<EventPayload> expected) {
         List<EventPayload> missing = missing(expected);
         if (missing.isEmpty()) {
-            return null;
+            return Map.of();
         }
         List<EventPayload> ofBody =
                 event.getPayload().stream().filter(expected.and(this::isOfBody)).toList();
@@ -140,7 +150,35 @@ public final class PayloadReader {
                 .toList();
         boolean noKey =
                 !event.getCorrelationParameters().isEmpty() && missing.containsAll(event.getCorrelationParameters());
-        return new MissingFields(mapping, body, attributes.keySet()).describe(suspects, none || noKey);
+        Map<String, String> hints =
+                missingFields().describe(suspects, field -> (none || noKey) && !mapping.isList(field));
+        return ImmutableMap.copyOf(Iterables.limit(hints.entrySet(), MAX_DIAGNOSED));
+    }
+
+    /**
+     * Explains each of the selected fields that was not found, by field. A list may be empty, so it is reported only if
+     * the message has something like it.
+     */
+    public Map<String, String> explainMissing(Predicate<EventPayload> which) {
+        return missingFields().describe(missing(which), field -> !mapping.isList(field));
+    }
+
+    private MissingFields missingFields() {
+        return new MissingFields(mapping, body, attributes.keySet(), payload.keySet());
+    }
+
+    /** Explains values that are probably not what the publisher means, by field and without quoting them. */
+    public Map<String, String> suspectValues() {
+        Map<String, String> hints = new LinkedHashMap<>();
+        for (EventPayloadInstance field : payload.values()) {
+            String hint = field.getValue() instanceof String text
+                    ? SuspectValues.describe(field.getEventPayloadDefinition(), text, mapping, body)
+                    : null;
+            if (hint != null) {
+                hints.put(field.getDefinitionName(), hint);
+            }
+        }
+        return hints;
     }
 
     private boolean isOfBody(EventPayload field) {

@@ -11,7 +11,7 @@ final class RawBody extends Body {
     }
 
     byte[] bytes() {
-        return Gzip.inflate(body, limits);
+        return Gzip.inflateGzip(body, limits);
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A body in JSON's data model: JSON, Avro or Protobuf. */
-final class TreeBody extends Body {
+class TreeBody extends Body {
     private static final Location TOP = Location.at("");
 
     private final TreeSource source;
@@ -61,10 +61,11 @@ final class TreeBody extends Body {
                 found.put(location, new Value(slot.kind, text, () -> tree(location, slot)));
             }
         });
-        if (whole != null && whole.hashCode() != hashWhenBuilt) {
-            return changedByBean(whole, locations);
-        }
-        return found;
+        return isChangedByBean() ? changedByBean(whole(), locations) : found;
+    }
+
+    final boolean isChangedByBean() {
+        return whole != null && whole.hashCode() != hashWhenBuilt;
     }
 
     /**

@@ -8,9 +8,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text exactly as sent; null for null and for structures
  * @param json builds what a field of type {@code json} gets
+ * @param list builds what a field in {@code mapping.lists} gets
  */
-record Value(Kind kind, @Nullable String text, Supplier<Object> json) {
+record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list) {
+
+    Value(Kind kind, @Nullable String text, Supplier<Object> json) {
+        this(kind, text, json, () -> kind == Kind.ARRAY ? json.get() : listOf(kind, json.get()));
+    }
+
     static Value ofAttribute(String text) {
         return new Value(Kind.TEXT, text, () -> text);
+    }
+
+    Value asList() {
+        return new Value(Kind.ARRAY, null, list);
+    }
+
+    private static Object listOf(Kind kind, Object single) {
+        Object array = FlowableJson.array();
+        if (kind != Kind.NULL) {
+            FlowableJson.add(
+                    array, null, single instanceof String text ? FlowableJson.scalar(Kind.TEXT, text) : single);
+        }
+        return array;
     }
 }

@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.base.Strings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import javax.xml.xpath.XPathExpression;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
@@ -46,11 +48,20 @@ final class XmlBody extends Body {
         }
     }
 
-    /** Returns the text of the first node that matches the location, as Flowable's detectors do; null if none does. */
+    /**
+     * Returns the text of the first node that matches the location, without surrounding whitespace; null if none does.
+     * As in Flowable's detectors, an XPath first matches names as they are written.
+     */
     @Override
     public @Nullable String text(Location location) {
-        List<Node> nodes = select(documentFor(List.of(location)), location.path());
-        return nodes.isEmpty() ? null : nodes.get(0).getTextContent();
+        String text = firstText(documentFor(List.of(location)), location);
+        boolean prefixesMayHide = Strings.isNullOrEmpty(text) && XmlPath.parse(location.path()) == null;
+        return prefixesMayHide && parser != null ? firstText(parser.withoutPrefixes(), location) : text;
+    }
+
+    private static @Nullable String firstText(Document document, Location location) {
+        List<Node> nodes = select(document, location.path());
+        return nodes.isEmpty() ? null : nodes.get(0).getTextContent().strip();
     }
 
     @Override
@@ -79,12 +90,16 @@ final class XmlBody extends Body {
     }
 
     private Value withinLimits(Value value) {
-        return new Value(value.kind(), value.text(), () -> {
+        return new Value(value.kind(), value.text(), withinLimits(value.json()), withinLimits(value.list()));
+    }
+
+    private Supplier<Object> withinLimits(Supplier<Object> json) {
+        return () -> {
             if (parser != null) {
                 parser.checkRoomForJson();
             }
-            return value.json().get();
-        });
+            return json.get();
+        };
     }
 
     private Document documentFor(Collection<Location> locations) {

@@ -6,15 +6,16 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
+import org.jspecify.annotations.Nullable;
 import org.w3c.dom.DOMImplementation;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
@@ -30,24 +31,29 @@ final class XmlParser {
     private static final String NO_DOCTYPE = "http://apache.org/xml/features/disallow-doctype-decl";
 
     /**
-     * The JDK's own depth limit, which is switched off in favour of {@link Limits}, because its default differs between
-     * JDKs.
+     * Replaces the JDK's limits, whose defaults differ between JDKs; 0 is none. Depth is left to {@link Limits}. Without
+     * a document type, the only entities are the predefined escapes, which are longer than their text.
      */
-    private static final String JDK_MAX_DEPTH = "http://www.oracle.com/xml/jaxp/properties/maxElementDepth";
+    private static final Map<String, String> JDK_LIMITS = Map.of(
+            "jdk.xml.maxElementDepth", "0",
+            "jdk.xml.totalEntitySizeLimit", "0",
+            "jdk.xml.maxGeneralEntitySizeLimit", "0",
+            "jdk.xml.elementAttributeLimit", "10000");
 
-    private static final Pattern DECLARES_UTF_16 = Pattern.compile("(?i)<\\?xml[^>]*encoding\\s*=\\s*[\"']utf-16");
-    private static final int MAX_DECLARATION = 200;
     private static final int SMALL_EXCERPT = 10_000;
     private static final DOMImplementation DOM = builder().getDOMImplementation();
     private static final List<XmlPath> EVERYTHING = List.of(new XmlPath(List.of()));
 
     private final byte[] body;
     private final Limits limits;
+    private final boolean utf8;
     private long documentTokens;
+    private @Nullable Document withoutPrefixes;
 
-    XmlParser(byte[] body, Limits limits) {
+    XmlParser(byte[] body, Map<String, String> attributes, Limits limits) {
         this.body = body;
         this.limits = limits;
+        this.utf8 = XmlEncoding.isUtf8DespiteDeclaration(body, attributes);
     }
 
     /** Returns a document with only the targets of the paths and their ancestors. */
@@ -59,7 +65,10 @@ final class XmlParser {
      * Returns the whole document with local element names, because the JDK's XPath ignores prefixes on some axes only.
      */
     Document withoutPrefixes() {
-        return copy(EVERYTHING, XmlPath::localName);
+        if (withoutPrefixes == null) {
+            withoutPrefixes = copy(EVERYTHING, XmlPath::localName);
+        }
+        return withoutPrefixes;
     }
 
     private Document copy(List<XmlPath> paths, UnaryOperator<String> rename) {
@@ -105,7 +114,9 @@ final class XmlParser {
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
             SAXParser parser = factory.newSAXParser();
             parser.getXMLReader().setFeature(NO_DOCTYPE, true);
-            parser.setProperty(JDK_MAX_DEPTH, "0");
+            for (Map.Entry<String, String> limit : JDK_LIMITS.entrySet()) {
+                parser.setProperty(limit.getKey(), limit.getValue());
+            }
             parser.setProperty("http://xml.org/sax/properties/lexical-handler", handler);
             parser.parse(input(), handler);
         } catch (IOException | SAXException e) {
@@ -121,7 +132,7 @@ final class XmlParser {
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
             factory.setFeature(NO_DOCTYPE, true);
             factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
-            factory.setAttribute(JDK_MAX_DEPTH, "0");
+            JDK_LIMITS.forEach(factory::setAttribute);
             DocumentBuilder builder = factory.newDocumentBuilder();
             builder.setErrorHandler(new DefaultHandler2()); // the default handler prints to stderr
             return builder;
@@ -130,19 +141,12 @@ final class XmlParser {
         }
     }
 
-    /**
-     * Opens the body, as UTF-8 if it has a byte-order mark or wrongly declares UTF-16, as .NET does. A declaration that
-     * is legible in ASCII can't be UTF-16.
-     */
     private InputSource input() {
         int start = ByteOrderMark.length(body);
-        int length = body.length - start;
-        InputStream bytes = new ByteArrayInputStream(body, start, length);
-        String head = new String(body, start, Math.min(length, MAX_DECLARATION), StandardCharsets.ISO_8859_1);
-        if (start > 0 || DECLARES_UTF_16.matcher(head).lookingAt()) {
-            return new InputSource(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()));
-        }
-        return new InputSource(bytes);
+        InputStream bytes = new ByteArrayInputStream(body, start, body.length - start);
+        return utf8
+                ? new InputSource(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()))
+                : new InputSource(bytes);
     }
 
     private static UnreadableException malformed(Exception e) {

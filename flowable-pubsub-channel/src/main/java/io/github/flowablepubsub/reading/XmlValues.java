@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Node;
 import org.w3c.dom.Text;
 
@@ -17,16 +18,17 @@ final class XmlValues {
     static Value of(List<Node> nodes, Location location) {
         String where = Objects.requireNonNullElse(location.child(), location.path());
         Value first = of(nodes.get(0), where);
+        Supplier<Object> list = () -> array(nodes, where);
         if (nodes.size() == 1) {
-            return first;
+            return first.kind() == Kind.NULL ? first : new Value(first.kind(), first.text(), first.json(), list);
         }
         // Flowable takes the first top-level element of exactly the field's name. Other repetitions are ambiguous.
         if (location.path().isEmpty()
                 && nodes.get(0).getNodeName().equals(location.child())
                 && first.kind() != Kind.NULL) {
-            return new Value(first.kind(), first.text(), () -> json(nodes, where));
+            return new Value(first.kind(), first.text(), list, list);
         }
-        return new Value(Kind.ELEMENTS, null, () -> json(nodes, where));
+        return new Value(Kind.ELEMENTS, null, list, list);
     }
 
     private static Value of(Node node, String where) {
@@ -38,16 +40,19 @@ final class XmlValues {
             boolean onlyAttributes = text.isBlank() && !XmlPath.attributes(node).isEmpty();
             return new Value(Kind.XML_TEXT, text, onlyAttributes ? structure : () -> text);
         }
-        return new Value(Kind.ELEMENTS, isOneText(node) ? node.getTextContent() : null, structure);
+        return new Value(Kind.ELEMENTS, oneText(node), structure);
     }
 
     /**
-     * Returns whether an element is one text, perhaps with inline markup, as opposed to sibling elements with separate
-     * values.
+     * Returns an element's text, perhaps with inline markup, but without the indentation around an only child; null if
+     * it has sibling elements with separate values.
      */
-    private static boolean isOneText(Node node) {
+    private static @Nullable String oneText(Node node) {
         List<Node> children = XmlPath.children(node);
-        return children.isEmpty() || hasOwnText(node) || (children.size() == 1 && isOneText(children.get(0)));
+        if (children.isEmpty() || hasOwnText(node)) {
+            return node.getTextContent();
+        }
+        return children.size() == 1 ? oneText(children.get(0)) : null;
     }
 
     private static boolean hasOwnText(Node node) {
@@ -67,9 +72,10 @@ final class XmlValues {
     }
 
     private static Object json(List<Node> nodes, String where) {
-        if (nodes.size() == 1) {
-            return json(nodes.get(0), where);
-        }
+        return nodes.size() == 1 ? json(nodes.get(0), where) : array(nodes, where);
+    }
+
+    private static Object array(List<Node> nodes, String where) {
         Object array = FlowableJson.array();
         for (Node node : nodes) {
             FlowableJson.add(array, null, json(node, where));

@@ -103,6 +103,7 @@ class ArchitectureTest {
             publisher -> events
             publisher -> store
             publisher -> support
+            reading -> support
             relay -> capacity
             relay -> channel
             relay -> delivery

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,16 +56,38 @@ class GeneratedFilesTest {
     @Test
     void theDocumentationsTables() {
         assertAll(
-                () -> table(Path.of("..", "docs", "configuration.md"), PropertyCheck.PROPERTIES),
-                () -> table(
-                        Path.of("..", "docs", "sending.md"),
-                        PropertyCheck.properties("", OutboundChannelConfig.class)));
+                () -> table(Path.of("..", "docs", "configuration.md"), rows("", ChannelConfig.class)),
+                () -> table(Path.of("..", "docs", "sending.md"), rows("", OutboundChannelConfig.class)));
+    }
+
+    /** Lists a section's properties by the name in the table, including those that hold a section for each event. */
+    private static Map<String, RecordComponent> rows(String prefix, Class<?> section) {
+        Map<String, RecordComponent> rows = new LinkedHashMap<>();
+        for (RecordComponent property : section.getRecordComponents()) {
+            String path = prefix + property.getName();
+            if (PropertyCheck.isSection(property.getType())) {
+                rows.putAll(rows(path + ".", property.getType()));
+            } else if (property.getType() == Map.class) {
+                rows.put(path + (isByEvent(property) ? ".KEY" : ".NAME"), property);
+            } else {
+                rows.put(path, property);
+            }
+        }
+        return rows;
+    }
+
+    private static boolean isByEvent(RecordComponent property) {
+        return property.getType() == Map.class && PropertyCheck.mapValues(property) != String.class;
     }
 
     /** The short form of what an error message says is allowed. */
     private static String type(RecordComponent property) {
+        if (isByEvent(property)) {
+            return "object";
+        }
         return PropertyCheck.allowed(property)
-                .replaceFirst("^text( that is not blank)?", "string")
+                .replaceFirst(
+                        "^text( that is not blank)?", property.getType() == List.class ? "list of strings" : "string")
                 .replace("a duration such as PT30S, PT5M or P7D", "duration")
                 .replace("a whole number", "integer")
                 .replace("true or false", "boolean");
@@ -74,7 +97,7 @@ class GeneratedFilesTest {
         String table = properties.entrySet().stream()
                 .map(property -> "| `%s` | %s | %s | %s |\n"
                         .formatted(
-                                property.getKey() + (property.getValue().getType() == Map.class ? ".NAME" : ""),
+                                property.getKey(),
                                 type(property.getValue()),
                                 defaultOf(property.getKey()).isMissingNode()
                                         ? ""

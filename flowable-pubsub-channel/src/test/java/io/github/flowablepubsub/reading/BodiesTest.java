@@ -1,17 +1,23 @@
 package io.github.flowablepubsub.reading;
 
 import static io.github.flowablepubsub.reading.ReaderLab.gzip;
+import static io.github.flowablepubsub.reading.ReaderLab.zlib;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.DescriptorProto.ReservedRange;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.flowable.eventregistry.api.InboundEventFilter;
 import org.flowable.eventregistry.api.InboundEventPayloadExtractor;
@@ -55,6 +61,8 @@ class BodiesTest {
             a:integer | `` | {'a': ''} | {a=null}
             a:string | 'root': '/d' | {'d': 'e30='} | mapping.root /d is a text
             a:string | 'root': '/d' | 42 | The body is a number
+            a:json b:json c:json d:json | 'lists': ['a', 'b', 'c', 'd'] | {'a': [1], 'b': {'x': 1}, 'c': null} | {a=[1], b=[{'x':1}], c=[], d=[]}
+            a:json b:json | 'lists': ['a'], 'events': {'EVENT': {'lists': ['b']}} | {'a': 1.10, 'b': 'x'} | {a=[1.10], b=['x']}
             a:json | `` | {'a': [1e999999999]} | exponent
             a:string | `` | {'a': 1, 'unused': [1,]} | not valid JSON at line 1
             """)
@@ -84,6 +92,12 @@ class BodiesTest {
             a:string | `` | <o><a>very <b>good</b></a></o> | {a=very good}
             a:json | `` | <o><a>very <b>good</b></a></o> | mixes text and elements
             a:json | `` | <o><a u='kg'>1</a><a>2</a></o> | {a=[{'@u':'kg','#text':'1'},'2']}
+            a:json k:string | 'lists': ['a'] | <o><k>1</k></o> | {a=[], k=1}
+            a:json | 'lists': ['a'] | <o><a u='kg'>1</a></o> | {a=[{'@u':'kg','#text':'1'}]}
+            a:json | 'lists': ['a'] | <o><a>1</a><a>2</a></o> | {a=['1','2']}
+            a:json | 'lists': ['a'], 'fields': {'a': '//l/@id'} | <o><l id='1'/></o> | {a=['1']}
+            a:string | 'fields': {'a': '//d/@id'} | <o xmlns:q='u'><q:d q:id='1'/></o> | {a=1}
+            a:string | `` | <o><a> <b> 1 </b>  </a></o> | {a= 1 }
             a:string b:boolean | `` | <o><a xsi:nil='true'/><b>0</b></o> | {a=null, b=false}
             """)
     void xmlBodies(String fields, String mapping, String body, String expected) {
@@ -166,6 +180,92 @@ class BodiesTest {
         byte[] whole = gzip("{}".getBytes(UTF_8));
         assertThat(channel.read(Arrays.copyOf(whole, whole.length - 1)).problem())
                 .contains("truncated");
+    }
+
+    @Test
+    void zlibIsLimitedAndVerified() {
+        var channel = lab.channel("a:string", "");
+        byte[] whole = zlib(ReaderLab.json("{'a': 1}").getBytes(UTF_8));
+
+        assertThat(channel.read(whole).text()).isEqualTo("{a=1}");
+        assertThat(channel.registered().inflatedSize(ByteString.copyFrom(whole)))
+                .isEqualTo(8);
+        assertThat(channel.read(zlib(new byte[17 << 20])).problem()).contains("maxInflatedBytes");
+        assertThat(channel.read(Arrays.copyOf(whole, whole.length - 1)).problem())
+                .contains("zlib", "truncated");
+        assertThat(channel.read(Arrays.copyOf(whole, whole.length + 1)).problem())
+                .contains("zlib", "corrupt");
+    }
+
+    @Test
+    void bodiesThatOnlyBeginLikeZlibAreKept() {
+        byte[] fieldOneIs29 = {0x08, 0x1d};
+        var protobuf = lab.channel("start:long", SchemasTest.protobuf(ReservedRange.class));
+        byte[] compressed = zlib(new byte[] {'a'});
+
+        assertThat(protobuf.read(fieldOneIs29).text()).isEqualTo("{start=29}");
+        assertThat(lab.channel("all:bytes:full", "'deserializerType': 'raw'")
+                        .read(compressed)
+                        .values())
+                .containsEntry("all", compressed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            json | 'jsonPointerExpression': '/t' | {'t': 4} | 4
+            json | 'jsonField': 't' | {'t': ' paid '} | paid
+            xml | 'xmlXPathExpression': '//t' | <n:o xmlns:n='u'><n:t> paid </n:t></n:o> | paid
+            xml | 'xmlXPathExpression': 'string(//t)' | <n:o xmlns:n='u'><n:t>paid</n:t></n:o> | paid
+            xml | 'xmlXPathExpression': '//t' | <o xmlns:n='u'><n:t>other</n:t><t>paid</t></o> | paid
+            """)
+    void eventKeys(String format, String detection, String body, String key) {
+        var channel = lab.channel(
+                "a:string", "'deserializerType': '%s', 'channelEventKeyDetection': {%s}".formatted(format, detection));
+
+        assertThat(channel.read(body).reading()).isEqualTo(new ReadResult.UnknownEvent(key));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            ISO-8859-1 | UTF-8 | `` | Köln | {a=Köln}
+            windows-1252 | UTF-8 | `` | Łódź | {a=Łódź}
+            ISO-8859-1 | UTF-8 | `` | 5 € | {a=5 €}
+            ISO-8859-1 | ISO-8859-1 | `` | Köln | {a=Köln}
+            ISO-8859-1 | ISO-8859-1 | text/xml; charset=utf-8 | Köln | {a=Köln}
+            ISO-8859-1 | ISO-8859-1 | `` | CAFÉ® | also valid UTF-8
+            ISO-8859-1 | ISO-8859-1 | text/xml; charset=ISO-8859-1 | CAFÉ® | {a=CAFÉ®}
+            Shift_JIS | UTF-8 | text/xml;charset="UTF-8" | 東京 | {a=東京}
+            Shift_JIS | Shift_JIS | `` | 東京 | {a=東京}
+            """)
+    void xmlEncodings(String declared, Charset actual, String contentType, String text, String expected) {
+        String body = "<?xml version='1.0' encoding='" + declared + "'?><o><a>" + text + "</a></o>";
+
+        assertThat(lab.channel("a:string", XML)
+                        .read(body.getBytes(actual), Map.of("Content-Type", contentType))
+                        .text())
+                .contains(expected);
+    }
+
+    /** JDK 24 lowered the defaults to 100,000 escapes and 200 attributes. */
+    @Test
+    void xmlLimitsAreTheSameOnEachJdk() {
+        String attributes =
+                IntStream.range(0, 300).mapToObj(i -> " a" + i + "='1'").collect(Collectors.joining());
+        String body = "<o" + attributes + "><a>" + "&lt;".repeat(110_000) + "</a></o>";
+
+        for (String fields : List.of("a:string", "all::full a:string")) {
+            assertThat(lab.channel(fields, XML).read(body).values().get("a"))
+                    .asString()
+                    .hasSize(110_000);
+        }
     }
 
     @Test

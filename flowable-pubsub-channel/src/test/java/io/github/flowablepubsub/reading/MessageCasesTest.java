@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ClaimCheck;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -17,6 +18,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -211,6 +215,23 @@ class MessageCasesTest {
                 row("reserved fixed attribute", s -> assertThatThrownBy(
                                 () -> s.outbound(ID, "'attributes': {'google': 'x'}"))
                         .hasStackTraceContaining("attributes.google: starts with goog")),
+                row("a date and a double as attribute, subject and ordering key", s -> {
+                    PubsubMessage sent = s.outbound(
+                                    "n:string at:string ce-time:string:header",
+                                    "'orderingKey': {'eventField': 'n'}, 'cloudEvents': {'source': '/s', 'subjectField': 'at'}")
+                            .send(Map.of(
+                                    "n",
+                                    1.25e7,
+                                    "at",
+                                    Date.from(Instant.EPOCH),
+                                    "ce-time",
+                                    LocalDateTime.of(2026, 1, 2, 3, 4)))
+                            .sent();
+                    assertThat(sent.getOrderingKey()).isEqualTo("12500000");
+                    assertThat(sent.getAttributesOrThrow("ce-subject")).isEqualTo("1970-01-01T00:00:00Z");
+                    assertThat(sent.getAttributesOrThrow("ce-time"))
+                            .matches("2026-01-02T03:04:00(Z|[+-]\\d\\d:\\d\\d)");
+                }),
                 row("ordering key as text", s -> assertThat(s.outbound(ID, "'orderingKey': 'all'")
                                 .send(Map.of())
                                 .sent()
@@ -272,6 +293,12 @@ class MessageCasesTest {
                         .waiting()
                         .publish(CLOUD_EVENT.replace("EVENT", "com.example.order.done"))
                         .delivered("eventId", "e-5")),
+                row("binary mode on the structured channel", s -> recipe(s, "structured")
+                        .waiting("orderId", "C-1", "C-2")
+                        .publish(
+                                "{'orderId': 'C-1', 'id': 1}",
+                                Map.of("ce-type", "com.example.order.done", "ce-id", "e-7"))
+                        .delivered("eventId", "e-7")),
                 row("binary CloudEvents", s -> recipe(s, "binary", "structured")
                         .waiting("orderId", "B-1", "B-2")
                         .publish("{'orderId': 'B-1'}", Map.of("ce-type", "com.example.order.done", "ce-id", "e-6"))

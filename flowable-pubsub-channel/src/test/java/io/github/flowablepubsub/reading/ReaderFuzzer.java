@@ -1,16 +1,20 @@
 package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 
 /** Jazzer target for bodies and channel files; see {@code docs/message-formats.md}. The first byte chooses the reader. */
@@ -36,6 +40,50 @@ public final class ReaderFuzzer {
             body(FIELDS + " all::full", format, SchemasTest.written("BINARY", "new"));
             body(FIELDS + " all::full", format, SchemasTest.written("JSON", "new"));
         }
+        envelopes();
+    }
+
+    /** A fuzzer rarely invents a checksum or Base64 of JSON, so these readers get its input inside a valid wrapper. */
+    private static void envelopes() {
+        String data = "'mapping': {'root': '/data', 'fields': {'n': '/id', 'b': '/data/l/0/b'}, 'lists': ['j']}";
+        String change = "'mapping': {'root': '/payload/after', 'lists': ['j']}";
+        String xml = "'deserializerType': 'xml', 'mapping': {'fields': {'n': '/o/l/@n'}, 'lists': ['j']}";
+        body(FIELDS, data, Map.of(), ReaderLab::zlib);
+        body(
+                FIELDS,
+                data,
+                Map.of(),
+                input -> utf8("{'specversion': '1.0', 'data_base64': '"
+                        + Base64.getEncoder().encodeToString(input) + "'}"));
+        body(FIELDS, "'mapping': {'root': '/after'}", Map.of(), between("{'after': {'orderId': '", "'}}"));
+        body(
+                "d:string v:double l:json",
+                change.replace("'j'", "'l'"),
+                Map.of(),
+                between(EnvelopesTest.change("{'ROW}").split("ROW", -1)));
+        body(
+                FIELDS,
+                change,
+                Map.of(),
+                between(
+                        "{'payload': {'after': {'d': 'B88=', 'j': [{'scale': 1}]}}, 'schema': {'type': 'struct',"
+                                + " 'fields': [{'field': 'after', 'fields': [{'name': 'org.apache.kafka.connect.data.Decimal', 'field': '",
+                        "}]}]}}"));
+        body(FIELDS, xml, Map.of(), between("<?xml version='1.0' encoding='", "</o>"));
+        body(FIELDS, xml, Map.of(), between("<?xml version='1.0' encoding='ISO-8859-1'?><o>", "</o>"));
+        body(FIELDS, "'deserializerType': 'xml', 'channelEventKeyDetection': {'xmlXPathExpression': '//t'}", Map.of());
+        body(FIELDS, "'channelEventKeyDetection': {'jsonPointerExpression': '/t'}", Map.of());
+        var bothModes = lab.channel(FIELDS, EnvelopesTest.BOTH_MODES + ", " + data);
+        READERS.add(body -> check(bothModes.read(
+                body, Map.of("ce-type", bothModes.registered().id().key()))));
+    }
+
+    private static UnaryOperator<byte[]> between(String... ends) {
+        return input -> Bytes.concat(utf8(ends[0]), input, utf8(ends[1]));
+    }
+
+    private static byte[] utf8(String text) {
+        return ReaderLab.json(text).getBytes(StandardCharsets.UTF_8);
     }
 
     public static void fuzzerTestOneInput(byte[] input) {
@@ -49,15 +97,21 @@ public final class ReaderFuzzer {
         lab.close();
     }
 
-    /** These channels have no beans, so the catch-all for unexpected exceptions counts as a crash. */
     private static void body(String fields, String options, Map<String, String> attributes) {
+        body(fields, options, attributes, UnaryOperator.identity());
+    }
+
+    private static void body(
+            String fields, String options, Map<String, String> attributes, UnaryOperator<byte[]> wrapper) {
         var channel = lab.channel(fields, options);
-        READERS.add(body -> {
-            var result = channel.read(body, attributes);
-            if (result.parked() && result.problem().startsWith("Reading failed")) {
-                throw new AssertionError(result.reading());
-            }
-        });
+        READERS.add(input -> check(channel.read(wrapper.apply(input), attributes)));
+    }
+
+    /** These channels have no beans, so the catch-all for unexpected exceptions counts as a crash. */
+    private static void check(ReaderLab.Result result) {
+        if (result.parked() && result.problem().startsWith("Reading failed")) {
+            throw new AssertionError(result.reading());
+        }
     }
 
     private static void channelFile(byte[] content) {

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.reading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -17,8 +19,10 @@ import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaRevisions;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -26,10 +30,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.zip.DeflaterInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.cfg.StandaloneEventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigurator;
+import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
+import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
+import org.flowable.eventregistry.json.converter.EventJsonConverter;
+import org.flowable.eventregistry.model.EventModel;
 
 /** A real engine whose channels are given messages directly, without Pub/Sub and the inbox. */
 public final class ReaderLab implements AutoCloseable {
@@ -76,6 +87,14 @@ public final class ReaderLab implements AutoCloseable {
         return bytes.toByteArray();
     }
 
+    static byte[] zlib(byte[] content) {
+        try (InputStream deflated = new DeflaterInputStream(new ByteArrayInputStream(content))) {
+            return deflated.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** An event file of fields such as {@code id:string:key all::full job:string:header}. */
     static String event(String key, String fields) {
         List<String> payload = new ArrayList<>();
@@ -104,6 +123,23 @@ public final class ReaderLab implements AutoCloseable {
                 Models.channel(key, key + "-sub", "{}", json("{'fixedValue': '" + key + "'}"), more)));
         channels.reconcile(registry);
         return new Channel(reader, channels.find(new ChannelId(key, "")).orElseThrow());
+    }
+
+    /** Deploys an outbound channel, and returns a function that sends a value in each field through Pub/Sub. */
+    Function<Object, PubsubMessage> sender(String fields, String options) {
+        String key = "out" + ++deployed;
+        server.createTopic(key);
+        node.deployEvents(Map.of(
+                key + ".channel",
+                json("{'key': '%s', 'channelType': 'outbound', 'type': 'pubsub', 'topic': '%s', %s}"
+                        .formatted(key, key, options))));
+        EventModel event = new EventJsonConverter().convertToEventModel(event(key, fields));
+        return value -> {
+            List<EventPayloadInstance> payload = new ArrayList<>();
+            event.getPayload().forEach(field -> payload.add(new EventPayloadInstanceImpl(field, value)));
+            node.send(key, new EventInstanceImpl(key, payload));
+            return Iterables.getLast(server.published(key));
+        };
     }
 
     /** A deployed channel. */

@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.reading;
 
 import static io.github.flowablepubsub.reading.ReaderLab.gzip;
+import static io.github.flowablepubsub.reading.ReaderLab.zlib;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.pubsub.v1.PubsubMessage;
@@ -10,26 +12,42 @@ import io.github.flowablepubsub.pipeline.ReadResult;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Assume;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Every value arrives unchanged, or its message is parked; and it is only parked if it does not fit its type. */
 class UnchangedValuesTest {
     private static final Map<String, ReaderLab.Channel> CHANNELS = new HashMap<>();
+    private static final Map<String, Function<Object, PubsubMessage>> SENDERS = new HashMap<>();
     private static ReaderLab lab;
 
     enum Carrier {
         JSON,
         GZIP,
+        ZLIB,
+        DATA_BASE64,
         XML,
         ATTRIBUTE,
         AVRO,
@@ -46,6 +64,7 @@ class UnchangedValuesTest {
     static void stop() {
         lab.close();
         CHANNELS.clear();
+        SENDERS.clear();
     }
 
     @Provide
@@ -135,6 +154,93 @@ class UnchangedValuesTest {
         }
     }
 
+    @Property(seed = "4711", tries = 200)
+    void debeziumDecimalsKeepTheirDigits(@ForAll BigInteger unscaled, @ForAll @IntRange(min = -5, max = 40) int scale) {
+        var channel = CHANNELS.computeIfAbsent(
+                "Debezium", unused -> lab.channel("d:string v:string", "'mapping': {'root': '/payload/after'}"));
+        String base64 = Base64.getEncoder().encodeToString(unscaled.toByteArray());
+        String row = "{'d': '%s', 'v': {'scale': %d, 'value': '%s'}}".formatted(base64, scale, base64);
+
+        assertThat(channel.read(EnvelopesTest.change(row)).values())
+                .containsEntry("d", new BigDecimal(unscaled, 2).toPlainString())
+                .containsEntry("v", new BigDecimal(unscaled, scale).toPlainString());
+    }
+
+    @Property(seed = "4711", tries = 60)
+    void sentNumbersArePlainDigits(@ForAll("numbers") String number, @ForAll boolean asDouble) {
+        BigDecimal exact = new BigDecimal(number);
+        Assume.that(!asDouble || Double.isFinite(exact.doubleValue()));
+
+        assertThat(sendAsText(asDouble ? (Object) exact.doubleValue() : exact)).allSatisfy(text -> {
+            assertThat(text).matches("-?\\d+(\\.\\d+)?");
+            if (asDouble) {
+                assertThat(Double.parseDouble(text)).isEqualTo(exact.doubleValue());
+            } else {
+                assertThat(new BigDecimal(text)).isEqualByComparingTo(exact);
+            }
+        });
+    }
+
+    @Property(seed = "4711", tries = 60)
+    void sentNumbersKeepTheirValueOrFail(@ForAll("numbers") String number) {
+        BigDecimal exact = new BigDecimal(number);
+        var sender = SENDERS.computeIfAbsent("long", unused -> lab.sender("v:long", "'serializerType': 'json'"));
+
+        if (exact.stripTrailingZeros().scale() <= 0 && exact.toBigInteger().bitLength() < Long.SIZE) {
+            assertThat(sender.apply(exact).getData().toStringUtf8()).isEqualTo("{\"v\":" + exact.toBigInteger() + "}");
+        } else {
+            assertThatThrownBy(() -> sender.apply(exact)).hasMessageContaining("Field v");
+        }
+    }
+
+    @Provide
+    Arbitrary<Instant> instants() {
+        return Combinators.combine(Arbitraries.longs().between(0, 100_000_000), Arbitraries.of(0, 1000, 1678))
+                .as((minutes, millis) -> Instant.ofEpochMilli(minutes * 60_000 + millis));
+    }
+
+    @Property(seed = "4711", tries = 20)
+    void sentTimesAreRfc3339(@ForAll("instants") Instant instant) {
+        ZonedDateTime zoned = instant.atZone(ZoneId.of("Asia/Kolkata"));
+        for (Object time : List.of(
+                instant,
+                Date.from(instant),
+                Timestamp.from(instant),
+                GregorianCalendar.from(zoned),
+                zoned,
+                zoned.toOffsetDateTime())) {
+            assertThat(sendAsText(time)).allSatisfy(text -> {
+                assertThat(text).matches("[\\d-]{10}T[\\d:]{8}(\\.\\d+)?(Z|\\+05:30)");
+                assertThat(OffsetDateTime.parse(text).toInstant()).isEqualTo(instant);
+            });
+        }
+    }
+
+    @Property(seed = "4711", tries = 60)
+    void sentTextsStayTheSame(@ForAll("texts") String text) {
+        assertThat(sendAsText(text)).containsOnly(text);
+    }
+
+    /** Returns the value as a receiver reads it from a JSON body, an XML body, and their attributes and ordering keys. */
+    private static List<String> sendAsText(Object value) {
+        List<String> received = new ArrayList<>();
+        for (String format : List.of("json", "xml")) {
+            PubsubMessage message = SENDERS.computeIfAbsent(
+                            format,
+                            unused -> lab.sender(
+                                    "v:string h:string:header",
+                                    "'serializerType': '" + format + "', 'orderingKey': {'eventField': 'v'}"))
+                    .apply(value);
+            var receiver = CHANNELS.computeIfAbsent(
+                    "sent " + format, unused -> lab.channel("v:string", "'deserializerType': '" + format + "'"));
+            received.add((String)
+                    receiver.read(message.getData().toByteArray()).values().get("v"));
+            received.add(message.getAttributesOrThrow("h"));
+            received.add(message.getOrderingKey());
+        }
+        return received;
+    }
+
     private static String quoted(String text) {
         return TextNode.valueOf(text).toString();
     }
@@ -146,6 +252,10 @@ class UnchangedValuesTest {
         return switch (carrier) {
             case JSON -> channel.read(body);
             case GZIP -> channel.read(gzip(body));
+            case ZLIB -> channel.read(zlib(body));
+            case DATA_BASE64 ->
+                channel.read("{'specversion': '1.0', 'data_base64': '"
+                        + Base64.getEncoder().encodeToString(body) + "'}");
             case XML ->
                 channel.read(text.codePoints()
                         .mapToObj(point -> "&#" + point + ";")
@@ -168,7 +278,8 @@ class UnchangedValuesTest {
 
     private static String options(Carrier carrier) {
         return switch (carrier) {
-            case JSON, GZIP -> "'mapping': {'root': '/d'}";
+            case JSON, GZIP, ZLIB -> "'mapping': {'root': '/d'}";
+            case DATA_BASE64 -> "'mapping': {'root': '/data/d'}";
             case XML -> "'deserializerType': 'xml'";
             case ATTRIBUTE -> "'deserializerType': 'raw'";
             case AVRO, AVRO_JSON -> SchemasTest.AVRO + ", 'mapping': {'fields': {'v': '/orderId'}}";
