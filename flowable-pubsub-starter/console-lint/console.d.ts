@@ -95,9 +95,10 @@ type Graph = {
   getCellStyle(cell: Cell): CellStyle;
   getGraphBounds(): Box;
   getLabel(cell: Cell): string;
+  autoScroll: boolean;
+  setEnabled(enabled: boolean): void;
   setHtmlLabels(enabled: boolean): void;
   batchUpdate(update: () => void): void;
-  refresh(): void;
   destroy(): void;
 };
 type BpmnLibrary = {

@@ -1,12 +1,14 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
 import java.util.Objects;
+import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
@@ -15,6 +17,7 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.impl.cmd.MoveDeadLetterJobToExecutableJobCmd;
 import org.flowable.job.service.impl.cmd.MoveTimerToExecutableJobCmd;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,18 +35,46 @@ final class JobRetry {
         this.instances = instances;
     }
 
-    boolean retry(String instance, String job, OperatorAction action) {
+    /** Retries the job of a failed send. The event keeps its id. */
+    boolean retrySend(String job, OperatorAction action) {
+        return unlessMoved(job, session -> retrySend(session, job, action));
+    }
+
+    boolean retryJob(String instance, String job, OperatorAction action) {
+        return unlessMoved(job, session -> retryJob(session, instance, job, action));
+    }
+
+    private boolean unlessMoved(String job, Function<InboxSession, Boolean> retry) {
         try {
-            return transactions.call(session -> retry(session, instance, job, action));
+            return transactions.call(retry);
         } catch (FlowableOptimisticLockingException | FlowableObjectNotFoundException e) {
             log.debug("The job executor or another operator moved job {} first", job, e);
             return false;
         }
     }
 
-    private boolean retry(InboxSession session, String instance, String job, OperatorAction action) {
-        FailedJob failed = instances.failedJob(session, instance, job);
-        if (failed == null || !makeExecutable(failed)) {
+    private boolean retrySend(InboxSession session, String job, OperatorAction action) {
+        Sends.Send send = instances.unsent(session, job);
+        if (send == null || makeExecutable(session, send.instance(), job) == null) {
+            return false;
+        }
+        ChannelId channel = new ChannelId(Keys.column(send.channel()), send.tenant());
+        action.audit(
+                session,
+                ActionMapper.Subject.of(channel, send.instance()),
+                "event " + send.event() + " was " + send.state());
+        AfterCommit.run(() -> log.info(
+                "Send retried by {} (channel {}, instance {}, job {})",
+                Texts.printable(action.actor()),
+                channel,
+                send.instance(),
+                job));
+        return true;
+    }
+
+    private boolean retryJob(InboxSession session, String instance, String job, OperatorAction action) {
+        FailedJob failed = makeExecutable(session, instance, job);
+        if (failed == null) {
             return false;
         }
         String activity = failed.activityName() == null ? failed.activity() : failed.activityName();
@@ -60,7 +91,12 @@ final class JobRetry {
         return true;
     }
 
-    private static boolean makeExecutable(FailedJob failed) {
+    /** Returns the job as it was before; null unless it is a failing or dead-lettered job of this instance. */
+    private @Nullable FailedJob makeExecutable(InboxSession session, String instance, String job) {
+        FailedJob failed = instances.failedJob(session, instance, job);
+        if (failed == null) {
+            return null;
+        }
         AbstractEngineConfiguration engine = engineOf(failed.instance());
         JobServiceConfiguration jobs = (JobServiceConfiguration) Objects.requireNonNull(
                 engine.getServiceConfigurations().get(EngineConfigurationConstants.KEY_JOB_SERVICE_CONFIG));
@@ -70,9 +106,9 @@ final class JobRetry {
         } else if (failed.state() == FailedJob.State.FAILING) {
             engine.getCommandExecutor().execute(new MoveTimerToExecutableJobCmd(failed.job(), jobs));
         } else {
-            return false;
+            return null;
         }
-        return true;
+        return failed;
     }
 
     /** Returns the engine that runs an instance. Only its job executor has the handlers for the instance's jobs. */

@@ -418,12 +418,12 @@ public final class PubSubInboxService {
      *
      * @param job {@link Sends.Send#job()} of the send
      * @param why the reason for the audit trail; may be null
-     * @return false if the job is no such send, or is already executable
+     * @return false if the job is no such send, is already executable, or its instance is suspended
      * @throws IllegalArgumentException if the actor is blank
      */
     public boolean retrySend(String job, String actor, @Nullable String why) {
-        return new SendRetry(transactions, instances)
-                .retry(job, new OperatorAction(OperatorAction.Kind.RETRY_SEND, actor, why));
+        return new JobRetry(transactions, instances)
+                .retrySend(job, new OperatorAction(OperatorAction.Kind.RETRY_SEND, actor, why));
     }
 
     /**
@@ -438,7 +438,7 @@ public final class PubSubInboxService {
      */
     public boolean retryJob(String instance, String job, String actor, @Nullable String why) {
         return new JobRetry(transactions, instances)
-                .retry(instance, job, new OperatorAction(OperatorAction.Kind.RETRY_JOB, actor, why));
+                .retryJob(instance, job, new OperatorAction(OperatorAction.Kind.RETRY_JOB, actor, why));
     }
 
     /**

@@ -29,6 +29,8 @@ export async function drawBpmn(container, progress, { badge, open }) {
   await shown(container);
   const viewer = new library.BpmnVisualization({ container });
   const { graph, bpmnElementsRegistry: elements } = viewer;
+  graph.setEnabled(false);
+  graph.autoScroll = false; // or dragging enlarges the canvas
   usePlainLabels(graph, new Map(Object.entries(progress.names)));
   viewer.load(progress.bpmn ?? "");
 
