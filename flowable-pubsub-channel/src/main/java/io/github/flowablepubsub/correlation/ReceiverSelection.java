@@ -57,7 +57,7 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
      * @param details loads a candidate's details; called only for those that are listed
      */
     String describe(Function<EventSubscription, Subscription> details) {
-        return ambiguous.size() + " receivers match, more than policy.cardinality allows" + shown(ambiguous, details);
+        return ambiguous.size() + " receivers match, more than the channel allows" + shown(ambiguous, details);
     }
 
     private static String shown(List<EventSubscription> some, Function<EventSubscription, Subscription> details) {

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
+import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -137,7 +138,8 @@ public final class Decision {
     private static RowChange processFailed(Facts facts, RetryPolicy retry, String error) {
         OffsetDateTime since = Objects.requireNonNullElse(facts.row().failingSince(), facts.now());
         if (!since.plus(retry.giveUpAfter()).isAfter(facts.now())) {
-            String detail = "Given up after " + retry.giveUpAfter() + ", failing since " + since + ": " + error;
+            String detail = "Given up after " + DurationText.of(retry.giveUpAfter()) + ", failing since " + since + ": "
+                    + error;
             return park(Reason.PROCESS_FAILED, detail).failingSince(since);
         }
         return retry(facts, retry, Reason.PROCESS_FAILED, since, error);
@@ -166,7 +168,7 @@ public final class Decision {
     /** Parks or discards a message that found no receiver within its time to live. */
     private static RowChange expired(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         String error = outcome.detail() + "; its time to live of "
-                + facts.timeToLive().duration() + " ended at " + facts.expiresAt() + note(facts)
+                + DurationText.of(facts.timeToLive().duration()) + " ended at " + facts.expiresAt() + note(facts)
                 + (reason == Reason.NO_MATCH ? ". " + facts.diagnosis().get() : "");
         OnNoMatch action = reason == Reason.NO_MATCH
                 ? policy.parking().onNoMatch()

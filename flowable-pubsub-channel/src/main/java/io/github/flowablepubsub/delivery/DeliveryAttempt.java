@@ -157,7 +157,7 @@ final class DeliveryAttempt {
         if (message.cleared()) {
             return Outcome.undelivered(
                     Reason.UNREADABLE,
-                    "The message was finished, and its body cleared after policy.retention.payload;"
+                    "The message was finished, and its body cleared after the retention period;"
                             + " to have it delivered, publish it again");
         }
         BooleanSupplier isNext = () -> order.isNext(message, older -> mayHaveReceiver(session, older));

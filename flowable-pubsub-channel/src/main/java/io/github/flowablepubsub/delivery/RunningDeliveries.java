@@ -8,6 +8,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,7 +133,7 @@ public final class RunningDeliveries {
         private static final long serialVersionUID = 1L;
 
         DeliveryTimeoutException(Duration timeout) {
-            super("The delivery exceeded flowable.pubsub.relay.delivery-timeout of " + timeout);
+            super("The delivery exceeded flowable.pubsub.relay.delivery-timeout of " + DurationText.of(timeout));
             setLogged(false);
         }
     }

@@ -2,6 +2,9 @@ package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.DurationText;
+import java.time.Duration;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +22,22 @@ public record ErrorText(String summary, String details) {
     /** The separator between summary and details in rows that earlier releases wrote. */
     private static final String LEGACY_SEPARATOR = ". Messages of the exceptions: ";
 
+    /** Stands for the details of an error that has none. */
+    private static final String NO_DETAILS = "none";
+
+    /** The ISO 8601 durations in the summaries that earlier releases wrote. */
+    private static final Pattern LEGACY_DURATION = Pattern.compile(
+            "(?<=time to live of |Given up after )PT(?=\\d)(\\d{1,9}H)?(\\d{1,2}M)?(\\d{1,2}(\\.\\d{1,9})?S)?(?<=[HMS])");
+
     /** Reads a stored error. Text of unknown origin counts as details. */
     public static ErrorText parse(@Nullable String reason, @Nullable String error) {
+        ErrorText stored = split(reason, error);
+        return new ErrorText(
+                LEGACY_DURATION.matcher(stored.summary).replaceAll(iso -> DurationText.of(Duration.parse(iso.group()))),
+                stored.details.equals(NO_DETAILS) ? "" : stored.details);
+    }
+
+    private static ErrorText split(@Nullable String reason, @Nullable String error) {
         Reason known = Reason.named(reason);
         if (error == null || (known != null && !known.mayQuoteBody())) {
             return new ErrorText(Strings.nullToEmpty(error), "");
@@ -33,6 +50,11 @@ public record ErrorText(String summary, String details) {
             return new ErrorText("", error);
         }
         return new ErrorText(error.substring(0, end), error.substring(end + separator.length()));
+    }
+
+    /** Returns summary and details as one text for a reader who may see the body. */
+    public String whole() {
+        return summary.isEmpty() || details.isEmpty() ? summary + details : summary + ": " + details;
     }
 
     public String stored() {

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
+import io.github.flowablepubsub.channel.ChannelPolicy.ParkingPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ record Explanation(
         @Nullable InboxMessage blocking,
         List<String> started,
         boolean paused) {
+
+    /** How long a message may be due before the relay is suspected. Several sweeps fit into this time. */
+    private static final Duration USUAL_DELAY = Duration.ofMinutes(1);
 
     static Optional<Explanation> read(InboxSession session, ChannelRegistry channels, long id) {
         InboxMessage message = session.operators().message(id);
@@ -58,7 +64,7 @@ record Explanation(
         sentences.add("Message " + message.messageId() + " of channel " + message.channel() + " (row " + message.id()
                 + ") was published at " + message.publishedAt() + ", received at " + message.receivedAt() + ", and has "
                 + eventAndKey() + ".");
-        sentences.add("It is " + stateOf(message) + " after " + message.attempts()
+        sentences.add("It is " + message.state() + reasonOf(message) + " after " + message.attempts()
                 + (message.attempts() == 1 ? " delivery attempt." : " delivery attempts."));
         Diagnosis diagnosis = diagnosis();
         sentences.add(diagnosis.cause() + " " + diagnosis.nextStep());
@@ -89,7 +95,7 @@ record Explanation(
             return new Diagnosis(
                     "It is behind row " + blocking.id() + " (message " + blocking.messageId() + ", event "
                             + quoted(blocking.eventKey()) + ") of the same key, which is older and is "
-                            + stateOf(blocking) + ".",
+                            + word(blocking.state()) + reasonOf(blocking) + ".",
                     "Resolve that message first.",
                     blocking.id());
         }
@@ -113,10 +119,12 @@ record Explanation(
             return because(
                     "It is being delivered, and a process step is still running.",
                     "Wait. If its node has died, another one takes over.");
+        } else if (next.plus(USUAL_DELAY).isAfter(message.now())) {
+            return because("It is queued for delivery.", "There is nothing to do.");
         }
         return because(
                 "It has been due since " + next + ".",
-                "If it stays open, check that a node runs the relay (health, flowable.pubsub.relay.enabled).");
+                "Check in the application's health that a node runs the relay, and whether it has a backlog.");
     }
 
     private Diagnosis waiting() {
@@ -131,7 +139,7 @@ record Explanation(
                     "It is a reply, and its receiver has not sent the request yet.",
                     "Check the send, and retry it if it has failed. The reply is delivered afterwards, and does not expire meanwhile.");
         }
-        String expiry = "Its time to live ends at " + message.expiresAt() + "; then policy.parking applies.";
+        String expiry = "Its time to live ends at " + message.expiresAt() + afterExpiry() + ".";
         if (is(Reason.NO_EVENT_DEFINITION)) {
             return because(
                     "Event " + quoted(message.eventKey()) + " has no definition.",
@@ -140,6 +148,15 @@ record Explanation(
         return because(
                 "It waits for a subscription of " + eventAndKey() + ".",
                 "It is delivered as soon as an instance subscribes. " + expiry);
+    }
+
+    private String afterExpiry() {
+        if (channel == null) {
+            return "";
+        }
+        ParkingPolicy parking = channel.config().policy(message.eventKey()).parking();
+        OnNoMatch action = is(Reason.NO_EVENT_DEFINITION) ? parking.onUnknownEvent() : parking.onNoMatch();
+        return "; then it is " + (action == OnNoMatch.DISCARD ? "discarded" : "parked");
     }
 
     private Diagnosis parked() {
@@ -151,7 +168,7 @@ record Explanation(
 
     private Diagnosis finished() {
         boolean done = message.state() == MessageState.DONE;
-        String cause = "It was " + (done ? "delivered" : "discarded") + " at " + message.finishedAt() + "."
+        String cause = "It was " + word(message.state()) + " at " + message.finishedAt() + "."
                 + (message.cleared() ? " Its body was cleared." : "");
         String next = "There is nothing to do.";
         if (done && !started.isEmpty()) {
@@ -174,21 +191,25 @@ record Explanation(
 
     private String alert(OffsetDateTime since) {
         if (message.alarmedAt() != null) {
-            return " Alerted at " + message.alarmedAt() + " (policy.buffer.alarmAfter).";
+            return " Alerted at " + message.alarmedAt() + ".";
         } else if (channel == null) {
             return "";
         }
         Duration after = channel.config().policy(message.eventKey()).buffer().alarmAfter();
-        return (after.isZero() ? " No alert is set" : " Alerts at " + since.plus(after))
-                + " (policy.buffer.alarmAfter).";
+        return (after.isZero() ? " No alert is set" : " Alerts at " + since.plus(after)) + ".";
     }
 
     private String eventAndKey() {
         return "event " + quoted(message.eventKey()) + " with key " + quoted(message.correlationKey());
     }
 
-    private static String stateOf(InboxMessage message) {
-        return message.state() + (message.reason() == null ? "" : " as " + quoted(message.reason()));
+    /** Returns the word by which the console shows a state. */
+    static String word(MessageState state) {
+        return state == MessageState.DONE ? "delivered" : state.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String reasonOf(InboxMessage message) {
+        return message.reason() == null ? "" : " as " + quoted(message.reason());
     }
 
     private boolean is(Reason reason) {

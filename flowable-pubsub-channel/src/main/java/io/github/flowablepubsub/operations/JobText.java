@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
@@ -88,7 +89,10 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
 
     private String error() {
         String error = row.error();
-        return Texts.storable(showPayload && error != null ? error : Reason.reported(row.id(), row.reason(), error));
+        return Texts.storable(
+                showPayload && error != null
+                        ? ErrorText.parse(row.reason(), error).whole()
+                        : Reason.reported(row.id(), row.reason(), error));
     }
 
     private String body() {

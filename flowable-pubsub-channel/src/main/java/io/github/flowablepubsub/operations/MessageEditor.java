@@ -102,9 +102,10 @@ public final class MessageEditor {
     private Checked check(InboxMessage row, InboxContent content) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED && row.state() != MessageState.WAITING) {
-            return new Refused("It is " + row.state() + "; only a parked or waiting message can be edited");
+            return new Refused(
+                    "It is " + Explanation.word(row.state()) + "; only a parked or waiting message can be edited");
         } else if (row.cleared()) {
-            return new Refused("Its body was cleared after policy.retention.payload; publish it again");
+            return new Refused("Its body was cleared after the retention period; publish it again");
         } else if (channel == null) {
             return new Refused(
                     "This node knows no channel " + row.channel() + ": deploy it, or use a node that has it");

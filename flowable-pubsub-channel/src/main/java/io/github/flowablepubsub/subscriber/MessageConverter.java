@@ -178,7 +178,7 @@ final class MessageConverter {
         }
         String source = attributes.get(DEAD_LETTER_SOURCE + "Subscription");
         return source == null
-                ? "Its channel parks what arrives (policy.parking.onArrival)"
+                ? "Its channel parks every message on arrival"
                 : Texts.storable(
                         "Pub/Sub gave it up on subscription " + Texts.printable(source) + " of project "
                                 + Texts.printable(attributes.get(DEAD_LETTER_SOURCE + "SubscriptionProject"))

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.subscriber;
 import com.google.pubsub.v1.StreamingPullResponse;
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.DurationText;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -73,7 +74,7 @@ final class PullStreams implements ClientInterceptor {
     @Nullable
     String probe() {
         if (probe.isDead()) {
-            return "no answer from " + endpoint + " within " + ConnectionProbe.TIMEOUT
+            return "no answer from " + endpoint + " within " + DurationText.of(ConnectionProbe.TIMEOUT)
                     + ", so the connection is rebuilt; check the network and any proxy in between";
         }
         open.forEach(Stream::probeIfSilent);

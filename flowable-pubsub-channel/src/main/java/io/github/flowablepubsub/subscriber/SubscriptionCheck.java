@@ -14,6 +14,7 @@ import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
 import io.grpc.Status;
@@ -159,15 +160,19 @@ final class SubscriptionCheck {
                 Duration.ofSeconds(subscription.getMessageRetentionDuration().getSeconds());
         Duration window = channel.policy().deduplication().window();
         if (window.compareTo(retention) < 0) {
-            findings.add("it keeps messages for " + retention + " and policy.deduplication.window is " + window
-                    + ", so a redelivery after that is taken for a new message. Set the window to " + retention
+            findings.add("it keeps messages for " + DurationText.of(retention) + " and policy.deduplication.window is "
+                    + DurationText.of(window)
+                    + ", so a redelivery after that is taken for a new message. Set the window to "
+                    + DurationText.of(retention)
                     + " in the channel file");
         }
         Duration ofTopic = Duration.ofSeconds(
                 subscription.getTopicMessageRetentionDuration().getSeconds());
         if (window.compareTo(ofTopic) < 0 && retention.compareTo(ofTopic) < 0) {
-            findings.add("its topic retains messages for " + ofTopic + " and policy.deduplication.window is " + window
-                    + ", so a seek can replay messages that are taken for new ones. Set the window to " + ofTopic
+            findings.add("its topic retains messages for " + DurationText.of(ofTopic)
+                    + " and policy.deduplication.window is " + DurationText.of(window)
+                    + ", so a seek can replay messages that are taken for new ones. Set the window to "
+                    + DurationText.of(ofTopic)
                     + " in the channel file");
         }
         if (ChannelOptions.of(channel).order().type() == KeySource.Type.ORDERING_KEY
@@ -183,8 +188,8 @@ final class SubscriptionCheck {
         Duration expiration =
                 Duration.ofSeconds(subscription.getExpirationPolicy().getTtl().getSeconds());
         if (!expiration.isZero() && expiration.compareTo(EXPIRATION) < 0) {
-            findings.add("Pub/Sub deletes it, with its messages, when no app consumes it for " + expiration
-                    + ". Keep it: " + update + "--expiration-period=never");
+            findings.add("Pub/Sub deletes it, with its messages, when no app consumes it for "
+                    + DurationText.of(expiration) + ". Keep it: " + update + "--expiration-period=never");
         }
         return findings;
     }

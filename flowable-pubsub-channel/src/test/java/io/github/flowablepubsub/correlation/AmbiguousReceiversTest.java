@@ -39,11 +39,10 @@ class AmbiguousReceiversTest {
     void namesEachCandidate() {
         List<EventSubscription> candidates = List.of(candidate("i1"), candidate("i2"), candidate(null));
         assertThat(new ReceiverSelection(List.of(), candidates).describe(one -> details(one, "A-1")))
-                .isEqualTo(
-                        "3 receivers match, more than policy.cardinality allows: instance i1 business key A-1 of auftrag"
-                                + " execution e-i1 activity warten since 1970-01-01T00:00:00Z; instance i2 business key A-1 of"
-                                + " auftrag execution e-i2 activity warten since 1970-01-01T00:00:00Z; start of auftrag activity"
-                                + " warten since 1970-01-01T00:00:00Z");
+                .isEqualTo("3 receivers match, more than the channel allows: instance i1 business key A-1 of auftrag"
+                        + " execution e-i1 activity warten since 1970-01-01T00:00:00Z; instance i2 business key A-1 of"
+                        + " auftrag execution e-i2 activity warten since 1970-01-01T00:00:00Z; start of auftrag activity"
+                        + " warten since 1970-01-01T00:00:00Z");
     }
 
     @Test
@@ -56,7 +55,7 @@ class AmbiguousReceiversTest {
             return details(one, "k".repeat(255));
         });
         assertThat(text)
-                .startsWith("1000 receivers match, more than policy.cardinality allows, here the first 10: ")
+                .startsWith("1000 receivers match, more than the channel allows, here the first 10: ")
                 .contains("instance i9 ")
                 .doesNotContain("instance i10 ", "k".repeat(61));
         assertThat(asked).hasSize(10);

@@ -30,7 +30,8 @@ class NoMatchDetailTest {
             var runtime = lab.node.engine.getRuntimeService();
 
             assertThat(detail(lab, "n1"))
-                    .contains("No subscription for event auftragAbgeschlossen that matches; its time to live of PT0S")
+                    .contains(
+                            "No subscription for event auftragAbgeschlossen that matches; its time to live of 0 seconds")
                     .endsWith("Nothing is known of key n1: no process instance has it as business key, none waits for"
                             + " another event with it, and no message of this event was delivered with it");
 

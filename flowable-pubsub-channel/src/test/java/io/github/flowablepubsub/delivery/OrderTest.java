@@ -245,7 +245,7 @@ class OrderTest {
             assertThat(row.reason()).isEqualTo("NO_MATCH");
             InboxMessage seen = lab.node.pubsub.inbox().get(row.id()).orElseThrow();
             assertThat(row.error())
-                    .contains("PT1S ended at " + seen.receivedAt().plusSeconds(1));
+                    .contains("1 second ended at " + seen.receivedAt().plusSeconds(1));
         }
     }
 

@@ -66,7 +66,7 @@ class ExplainTest {
         assertThat(explain(second))
                 .contains("It is behind row " + first.id() + " (message " + first.messageId()
                         + ", event a) of the same key,"
-                        + " which is older and is WAITING as NO_MATCH. Resolve that message first");
+                        + " which is older and is waiting as NO_MATCH. Resolve that message first");
     }
 
     @Test
@@ -164,7 +164,7 @@ class ExplainTest {
                 "{\"jsonField\": \"typ\"}");
         InboxTable.Row first = publish("later", "a", "31", "PARKED");
         assertThat(explain(publish("later", "b", "31", "WAITING")))
-                .contains("It is behind row " + first.id() + " ", "PARKED");
+                .contains("It is behind row " + first.id() + " ", "is parked as NO_MATCH");
     }
 
     @Test
@@ -179,6 +179,40 @@ class ExplainTest {
                 "erika",
                 "sent twice. Messages of the exceptions: see ‖ ticket 7");
         assertThat(explain(row)).contains("sent twice", "ticket 7").doesNotContain("geheim");
+    }
+
+    @Test
+    void aWaitingMessageSaysWhatHappensWhenItExpires() {
+        lab.channel("dropping", "{\"parking\": {\"onNoMatch\": \"discard\"}}", "{\"jsonField\": \"typ\"}");
+        assertThat(explain(publish("wartet", "a", "40", "WAITING")))
+                .contains("then it is parked.")
+                .doesNotContain("policy.");
+        assertThat(explain(publish("dropping", "a", "41", "WAITING"))).contains("then it is discarded.");
+    }
+
+    @Test
+    void durationsAreWords_alsoInRowsOfEarlierReleases() {
+        InboxTable.Row row = publish("sofort", "a", "42", "PARKED");
+        assertThat(row.error()).contains("its time to live of 0 seconds ended");
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'PROCESS_FAILED',"
+                + " LAST_ERROR_ = 'Given up after PT25H30M, failing since then: The node died ‖ none' where ID_ = "
+                + row.id());
+        assertThat(explain(row))
+                .contains("Given up after 1 day 1 hour 30 minutes, failing")
+                .doesNotContain("may quote");
+    }
+
+    @Test
+    void theRelayIsSuspectedOnlyOfAMessageThatHasBeenDueForLong() {
+        InboxTable.Row row = publish("sofort", "a", "43", "PARKED");
+        // No node delivers the messages of an unknown channel, so the row stays open.
+        String reopen =
+                "update FLW_PUBSUB_INBOX set CHANNEL_KEY_ = 'idle', STATE_ = 'OPEN', NEXT_ATTEMPT_ = %s where ID_ = "
+                        + row.id();
+        lab.inbox.sql(reopen.formatted("current_timestamp"));
+        assertThat(explain(row)).contains("It is queued for delivery.").doesNotContain("relay");
+        lab.inbox.sql(reopen.formatted("dateadd(minute, -5, current_timestamp)"));
+        assertThat(explain(row)).contains("It has been due since", "a node runs the relay");
     }
 
     @Test

@@ -109,7 +109,7 @@ class ClaimCheckTest {
 
             InboxTable.Row parked = lab.inbox.messageInState(lost, "PARKED");
             assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
-            assertThat(parked.error()).contains("Given up after PT3S", "can't be fetched");
+            assertThat(parked.error()).contains("Given up after 3 seconds", "can't be fetched");
             assertThat(parked.attempts()).isGreaterThan(2);
             lab.inbox.messageInState(sameOrder, "DONE");
             assertThat(lab.tasks(first)).isEqualTo(1);

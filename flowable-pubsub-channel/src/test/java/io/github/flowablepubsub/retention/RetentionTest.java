@@ -42,7 +42,7 @@ public class RetentionTest {
             inbox.sql("UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP");
             InboxTable.Row parked = inbox.messageInState(done, "PARKED");
             assertThat(parked.reason()).isEqualTo("UNREADABLE");
-            assertThat(parked.error()).contains("policy.retention.payload", "publish it again");
+            assertThat(parked.error()).contains("after the retention period", "publish it again");
         }
     }
 

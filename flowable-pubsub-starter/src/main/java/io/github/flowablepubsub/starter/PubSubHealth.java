@@ -11,6 +11,7 @@ import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
 import io.github.flowablepubsub.starter.endpoint.Responses;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
+import io.github.flowablepubsub.support.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ final class PubSubHealth {
         if (!stuck.isEmpty()) {
             StuckDelivery longest = stuck.get(0);
             warnings.put(
-                    "stuck deliveries: " + stuck.size() + ", the longest for " + seconds(longest.running())
+                    "stuck deliveries: " + stuck.size() + ", the longest for " + words(longest.running())
                             + " at activity " + longest.activity() + " (channel "
                             + longest.message().channel() + ", row "
                             + longest.message().row() + "); the log has its stack trace",
@@ -129,7 +130,7 @@ final class PubSubHealth {
         Duration away = runtime.table().away();
         if (away.compareTo(TableState.PERIOD) > 0) {
             warnings.put(
-                    "the database has been unavailable for " + seconds(away)
+                    "the database has been unavailable for " + words(away)
                             + ": the table figures are stale; check the database and the log",
                     UP);
         }
@@ -148,15 +149,17 @@ final class PubSubHealth {
         Duration open = table.oldest(MessageState.OPEN);
         if (!settings.oldestOpen().isZero() && open.compareTo(settings.oldestOpen()) > 0) {
             warnings.put(
-                    "the oldest open message has been due for " + seconds(open) + ", more than " + settings.oldestOpen()
+                    "the oldest open message has been due for " + words(open) + ", more than "
+                            + DurationText.of(settings.oldestOpen())
                             + ": the relay is behind, see its log lines and the database; or it is behind a failing one of its key",
                     settings.oldestOpenStatus());
         }
         Duration waiting = table.oldest(MessageState.WAITING);
         if (!settings.oldestWaiting().isZero() && waiting.compareTo(settings.oldestWaiting()) > 0) {
             warnings.put(
-                    "the oldest waiting message came " + seconds(waiting) + " ago, more than "
-                            + settings.oldestWaiting() + ": see whether its instance is missing or stuck",
+                    "the oldest waiting message came " + words(waiting) + " ago, more than "
+                            + DurationText.of(settings.oldestWaiting())
+                            + ": see whether its instance is missing or stuck",
                     settings.oldestWaitingStatus());
         }
         return warnings;
@@ -170,8 +173,8 @@ final class PubSubHealth {
         List<String> warnings = new ArrayList<>();
         instances.overdue().forEach((channel, overdue) -> {
             if (overdue > 0) {
-                warnings.add("overdue instances of channel " + channel + ": " + overdue
-                        + " waiting for longer than policy.expectWithin; the console lists them");
+                warnings.add("overdue instances" + (channel.isEmpty() ? "" : " of channel " + channel) + ": " + overdue
+                        + " waiting for longer than expected; the console lists them");
             }
         });
         for (Sends.Channel sends : instances.outbound()) {
@@ -207,6 +210,10 @@ final class PubSubHealth {
         detail.put("oldestOpen", seconds(table.oldest(MessageState.OPEN)).toString());
         detail.put("oldestWaiting", seconds(table.oldest(MessageState.WAITING)).toString());
         return detail;
+    }
+
+    private static String words(Duration age) {
+        return DurationText.of(seconds(age));
     }
 
     private static Duration seconds(Duration age) {

@@ -94,7 +94,8 @@ class GoogleCloudTest {
                 Arguments.of("push", "push_config {push_endpoint: 'https://127.0.0.1/'}", "push subscription", false),
                 Arguments.of("table", "bigquery_config {table: 'a.b.c'}", "export subscription", false),
                 Arguments.of("bucket", "cloud_storage_config {bucket: 'b'}", "export subscription", false),
-                Arguments.of("replay", "topic_message_retention_duration {seconds: 864000}", "window to PT240H", true));
+                Arguments.of(
+                        "replay", "topic_message_retention_duration {seconds: 864000}", "window to 10 days", true));
     }
 
     @ParameterizedTest
