@@ -507,6 +507,7 @@
                 <include>**/inbox/FinishedMessage.java</include>
                 <include>**/inbox/Hooks.java</include>
                 <include>**/inbox/InboxContent.java</include>
+                <include>**/inbox/InboxCount.java</include>
                 <include>**/inbox/InboxFilter.java</include>
                 <include>**/inbox/InboxGroups.java</include>
                 <include>**/inbox/InboxMessage.java</include>
@@ -523,6 +524,7 @@
                 <include>**/mirror/MirrorSettings.java</include>
                 <include>**/modelcheck/ModelCheckMode.java</include>
                 <include>**/modelcheck/ModelFinding.java</include>
+                <include>**/operations/AuditOperation.java</include>
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
                 <include>**/operations/FailedJob.java</include>
@@ -530,6 +532,7 @@
                 <include>**/operations/EditPreview.java</include>
                 <include>**/operations/InboxBulk.java</include>
                 <include>**/operations/InboxPage.java</include>
+                <include>**/operations/InboxSelection.java</include>
                 <include>**/operations/InstanceStatus.java</include>
                 <include>**/operations/PubSubInboxService.java</include>
                 <include>**/operations/RepairResult.java</include>

@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param subscription id of the engine's event subscription
  * @param definition id of the process or case definition
  * @param event event key, or the name of a plain BPMN message
+ * @param channel key of the channel that brings the event; empty if several channels may bring it
  * @param optional whether it waits at a boundary event or an event sub-process
  * @param expectedBy when the wait becomes overdue; null if no {@code policy.expectWithin} applies
+ * @param correlationKey the key that the message must have: the value, or {@code a=1,b=2}. Null if the wait has none, or
+ *     the instance's variables do not reveal it
+ * @param activityName the activity's name in the BPMN model; null if it has none
  */
 public record WaitingInstance(
         String subscription,
@@ -23,4 +27,36 @@ public record WaitingInstance(
         Instant since,
         boolean optional,
         @Nullable Instant expectedBy,
-        boolean overdue) {}
+        boolean overdue,
+        @Nullable String correlationKey,
+        @Nullable String activityName) {
+
+    /** Creates a waiting instance without a correlation key and an activity name. */
+    public WaitingInstance(
+            String subscription,
+            String instance,
+            String definition,
+            @Nullable String businessKey,
+            @Nullable String activity,
+            String event,
+            String channel,
+            Instant since,
+            boolean optional,
+            @Nullable Instant expectedBy,
+            boolean overdue) {
+        this(
+                subscription,
+                instance,
+                definition,
+                businessKey,
+                activity,
+                event,
+                channel,
+                since,
+                optional,
+                expectedBy,
+                overdue,
+                null,
+                null);
+    }
+}

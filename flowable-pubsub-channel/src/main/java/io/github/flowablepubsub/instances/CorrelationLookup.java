@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import org.flowable.eventregistry.model.EventPayload;
 
 /** Relates readable correlation keys to running instances, whose subscriptions only hold a hash of the key. */
 final class CorrelationLookup {
+    private static final int HASHES_PER_QUERY = 1000;
+
     private final InstanceMapper mapper;
     private final Set<String> parameters = new TreeSet<>();
 
@@ -40,6 +43,23 @@ final class CorrelationLookup {
 
     /** Returns the instances that subscribe with a correlation key, given as a single value or as {@code a=1,b=2}. */
     List<String> subscribers(String key, int limit) {
+        List<String> hashes = hashes(key, parameters);
+        return hashes.isEmpty() ? List.of() : mapper.subscribers(hashes, limit);
+    }
+
+    /** Returns those of the keys that an instance subscribes with. */
+    List<String> subscribed(Collection<String> keys) {
+        Map<String, String> keysByHash = new HashMap<>();
+        keys.forEach(key -> hashes(key, parameters).forEach(hash -> keysByHash.put(hash, key)));
+        List<String> subscribed = new ArrayList<>();
+        for (List<String> hashes : Iterables.partition(keysByHash.keySet(), HASHES_PER_QUERY)) {
+            mapper.subscribedConfigurations(hashes).forEach(hash -> subscribed.add(keysByHash.get(hash)));
+        }
+        return subscribed;
+    }
+
+    /** Returns the hashes of a key as the value of each of these parameters, and as a composite key if it looks like one. */
+    static List<String> hashes(String key, Set<String> parameters) {
         List<Map<String, Object>> readings = new ArrayList<>();
         parameters.forEach(name -> readings.add(Map.of(name, key)));
         Map<String, Object> composite = new HashMap<>();
@@ -52,14 +72,14 @@ final class CorrelationLookup {
         if (!composite.isEmpty()) {
             readings.add(composite);
         }
-        if (readings.isEmpty()) {
-            return List.of();
-        }
-        return mapper.subscribers(
-                readings.stream()
-                        .map(CommandContextUtil.getEventRegistry()::generateKey)
-                        .toList(),
-                limit);
+        return readings.stream()
+                .map(CommandContextUtil.getEventRegistry()::generateKey)
+                .toList();
+    }
+
+    /** Returns the values of correlation variables that equal the key, ignoring case. */
+    List<String> variableSpellings(String key, int limit) {
+        return variables.isEmpty() ? List.of() : mapper.variableSpellings(variables, key, limit);
     }
 
     List<String> withVariable(String key, int limit) {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.InstanceQueries;
@@ -29,16 +30,21 @@ public final class EngineInstanceQueries implements InstanceQueries {
     }
 
     @Override
-    public Waits waiting(int limit) {
-        return transactions.call(session -> new WaitQuery(session, channels, null).waiting(limit));
+    public Waits waiting(Waits.Filter filter, @Nullable String after, int limit) {
+        if (filter.overdue() && !WaitQuery.anyLimit(channels)) {
+            return WaitQuery.NONE;
+        }
+        return transactions.call(session -> new WaitQuery(session, channels, null).page(filter, after, limit));
     }
 
     @Override
-    public Waits overdue(int limit) {
-        if (!WaitQuery.anyLimit(channels)) {
-            return WaitQuery.NONE;
-        }
-        return transactions.call(session -> new WaitQuery(session, channels, null).overdue(false, limit));
+    public List<Waits.Group> waitGroups(Waits.Filter filter) {
+        return transactions.call(session -> new WaitQuery(session, channels, null).groups(filter));
+    }
+
+    @Override
+    public List<WaitingInstance> similar(long row) {
+        return transactions.call(session -> new SimilarKeys(session, channels).find(row));
     }
 
     @Override

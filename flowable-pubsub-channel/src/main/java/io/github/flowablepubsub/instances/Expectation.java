@@ -3,47 +3,96 @@ package io.github.flowablepubsub.instances;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.flowable.bpmn.model.BoundaryEvent;
-import org.flowable.bpmn.model.FlowElement;
-import org.flowable.bpmn.model.StartEvent;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channel that a group of subscriptions waits for, and the time after which the wait is overdue.
+ * The event and channel that a group of subscriptions waits for, and the time after which the wait is overdue.
  *
+ * @param channel empty if several channels may bring the event
+ * @param event event key, or the name of a plain BPMN message
  * @param within null if the wait never becomes overdue
- * @param ofEvent whether the event has its own {@code expectWithin}
- * @param dedicated whether the channel names this event, as opposed to detecting any event
+ * @param variable the variable that holds the key of a plain BPMN message; null for a registry event
  */
 record Expectation(
-        String channel, String event, boolean optional, @Nullable Duration within, boolean ofEvent, boolean dedicated) {
-
-    private static final Comparator<Expectation> MOST_SPECIFIC_FIRST = Comparator.comparing(Expectation::ofEvent)
-            .thenComparing(Expectation::dedicated)
-            .reversed()
-            .thenComparing(Expectation::within, Comparator.nullsLast(Comparator.naturalOrder()))
-            .thenComparing(Expectation::channel);
+        WaitPoint point, String channel, String event, @Nullable Duration within, @Nullable String variable) {
 
     /**
-     * Finds the most specific channel that can produce the awaited event; empty if there is none. Needs a command
-     * context.
+     * A channel that can produce the awaited event.
+     *
+     * @param ofEvent whether the event has its own {@code expectWithin}
+     * @param dedicated whether the channel names this event, as opposed to detecting any event
      */
-    static Optional<Expectation> find(Collection<RegisteredChannel> channels, InstanceMapper.WaitGroup group) {
-        return channels.stream()
-                .filter(channel -> serves(channel, group))
-                .map(channel -> of(channel.config(), group))
-                .min(MOST_SPECIFIC_FIRST);
+    private record Source(
+            RegisteredChannel channel,
+            String eventKey,
+            @Nullable Duration within,
+            boolean ofEvent,
+            boolean dedicated) {}
+
+    private static final Comparator<Source> MOST_SPECIFIC_FIRST = Comparator.comparing(Source::ofEvent)
+            .thenComparing(Source::dedicated)
+            .reversed();
+
+    /**
+     * Finds what the most specific channels that can produce the awaited event expect; empty if there is no such
+     * channel.
+     *
+     * @param recentEvents returns the keys of the events that a channel has brought lately
+     */
+    static Optional<Expectation> find(
+            Collection<RegisteredChannel> channels, WaitPoint point, Function<ChannelId, Set<String>> recentEvents) {
+        List<Source> sources = channels.stream()
+                .filter(channel -> serves(channel, point))
+                .map(channel -> source(channel, point))
+                .sorted(MOST_SPECIFIC_FIRST.thenComparing(
+                        Source::within, Comparator.nullsLast(Comparator.naturalOrder())))
+                .toList();
+        if (sources.isEmpty()) {
+            return Optional.empty();
+        }
+        Source first = sources.get(0);
+        List<Source> equals = sources.stream()
+                .filter(source -> MOST_SPECIFIC_FIRST.compare(source, first) == 0)
+                .toList();
+        String channel = onlyChannel(equals)
+                .or(() -> onlyChannel(equals.stream()
+                        .filter(source ->
+                                recentEvents.apply(source.channel().id()).contains(source.eventKey()))
+                        .toList()))
+                .orElse("");
+        var target = first.channel().config().correlation();
+        return Optional.of(
+                target == null
+                        ? new Expectation(point, channel, point.group().eventType(), first.within(), null)
+                        : new Expectation(point, channel, target.messageName(), first.within(), target.variable()));
     }
 
-    private static boolean serves(RegisteredChannel channel, InstanceMapper.WaitGroup group) {
+    /** Returns the id of the group of subscriptions. */
+    String id() {
+        return point.group().id();
+    }
+
+    private static Optional<String> onlyChannel(List<Source> sources) {
+        List<String> keys = sources.stream()
+                .map(source -> source.channel().id().key())
+                .distinct()
+                .toList();
+        return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
+    }
+
+    private static boolean serves(RegisteredChannel channel, WaitPoint point) {
+        InstanceMapper.WaitGroup group = point.group();
         String tenant = channel.id().tenantId();
         if (!tenant.isEmpty()
                 && !tenant.equals(group.tenantId())
@@ -56,43 +105,27 @@ record Expectation(
         var target = channel.config().correlation();
         return target != null
                 && target.messageName().equals(group.messageName())
-                && target.processDefinitionKey()
-                        .equals(ProcessDefinitionUtil.getProcessDefinition(group.processDefinition())
-                                .getKey());
+                && target.processDefinitionKey().equals(point.process());
     }
 
-    private static Expectation of(ChannelConfig channel, InstanceMapper.WaitGroup group) {
-        var detection = channel.channelEventKeyDetection();
+    private static Source source(RegisteredChannel channel, WaitPoint point) {
+        ChannelConfig config = channel.config();
+        var detection = config.channelEventKeyDetection();
         String fixedEvent = detection == null ? null : detection.fixedValue();
-        String awaited = group.eventType();
-        String eventKey = awaited;
-        if (channel.correlation() != null) {
-            awaited = channel.correlation().messageName();
-            eventKey = Objects.requireNonNullElse(fixedEvent, awaited);
+        String eventKey = point.group().eventType();
+        if (config.correlation() != null) {
+            eventKey =
+                    Objects.requireNonNullElse(fixedEvent, config.correlation().messageName());
         }
-        ChannelPolicy eventPolicy = channel.policy().events().get(Keys.indexed(eventKey));
+        ChannelPolicy eventPolicy = config.policy().events().get(Keys.indexed(eventKey));
         Duration within = eventPolicy == null ? null : eventPolicy.expectWithin();
         boolean ofEvent = within != null;
-        boolean optional = isOptional(group);
-        if (!ofEvent && !optional) {
-            within = channel.policy().expectWithin();
+        if (!ofEvent && !point.isOptional()) {
+            within = config.policy().expectWithin();
         }
         if (Duration.ZERO.equals(within)) {
             within = null;
         }
-        return new Expectation(channel.key(), awaited, optional, within, ofEvent, eventKey.equals(fixedEvent));
-    }
-
-    /**
-     * Returns whether the wait is at a boundary event or an event sub-process, the only start event at which a running
-     * instance subscribes.
-     */
-    private static boolean isOptional(InstanceMapper.WaitGroup group) {
-        if (group.processDefinition() == null || group.activity() == null) {
-            return false;
-        }
-        FlowElement element =
-                ProcessDefinitionUtil.getProcess(group.processDefinition()).getFlowElement(group.activity(), true);
-        return element instanceof BoundaryEvent || element instanceof StartEvent;
+        return new Source(channel, Keys.indexed(eventKey), within, ofEvent, eventKey.equals(fixedEvent));
     }
 }

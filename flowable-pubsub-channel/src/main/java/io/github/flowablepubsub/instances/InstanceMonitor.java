@@ -6,13 +6,14 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.InstanceStatus;
-import io.github.flowablepubsub.operations.Waits;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -45,12 +46,20 @@ public final class InstanceMonitor {
         return status;
     }
 
+    /**
+     * The result of one check.
+     *
+     * @param tracked ids of the newest overdue subscriptions
+     * @param fresh those of them that are not reported yet
+     */
+    private record Overdue(Map<String, Long> byChannel, Set<String> tracked, List<WaitingInstance> fresh) {
+        static final Overdue NONE = new Overdue(Map.of(), Set.of(), List.of());
+    }
+
     public synchronized void check() {
-        Waits overdue = WaitQuery.NONE;
-        if (WaitQuery.anyLimit(channels)) {
-            overdue = transactions.call(session -> new WaitQuery(session, channels, null).overdue(true, MAX_TRACKED));
-        }
-        report(overdue);
+        Overdue overdue = WaitQuery.anyLimit(channels) ? transactions.call(this::findOverdue) : Overdue.NONE;
+        reported = overdue.tracked();
+        report(overdue.fresh());
         Map<String, Long> counts = new TreeMap<>(overdue.byChannel());
         channels.all().forEach(channel -> counts.putIfAbsent(channel.id().key(), 0L));
         status = new InstanceStatus(
@@ -60,29 +69,45 @@ public final class InstanceMonitor {
                         .channels());
     }
 
-    private void report(Waits overdue) {
-        List<WaitingInstance> fresh = overdue.instances().stream()
-                .filter(each -> !reported.contains(each.subscription()))
-                .toList();
-        reported =
-                overdue.instances().stream().map(WaitingInstance::subscription).collect(Collectors.toSet());
+    private Overdue findOverdue(InboxSession session) {
+        WaitQuery query = new WaitQuery(session, channels, null);
+        List<WaitRow> rows = query.newestOverdue(MAX_TRACKED);
+        return new Overdue(
+                query.overdueByChannel(),
+                rows.stream().map(WaitRow::id).collect(Collectors.toSet()),
+                query.describe(
+                        rows.stream()
+                                .filter(row -> !reported.contains(row.id()))
+                                .toList(),
+                        Map.of()));
+    }
+
+    private void report(List<WaitingInstance> fresh) {
         fresh.stream()
                 .limit(MAX_LINES)
                 .forEach(each -> log.warn(
-                        "Instance overdue: {} (business key {}) has been waiting at {} for {} of channel {} since {}, expected by {}. Search for it in the console, and check the publisher",
+                        "Instance overdue: {}{} has been waiting at {} for {}{} since {}, expected by {}. Search for it in the console, and check the publisher",
                         each.instance(),
-                        Texts.printable(Objects.requireNonNullElse(each.businessKey(), "none")),
+                        keys(each),
                         each.activity(),
                         Texts.printable(each.event()),
-                        each.channel(),
+                        each.channel().isEmpty() ? "" : " of channel " + each.channel(),
                         each.since(),
                         each.expectedBy()));
         if (fresh.size() > MAX_LINES) {
-            log.warn(
-                    "{} more instances are overdue, {} in all; the console lists them",
-                    fresh.size() - MAX_LINES,
-                    overdue.total());
+            log.warn("{} more waits have become overdue; the console lists them", fresh.size() - MAX_LINES);
         }
         fresh.forEach(each -> events.publish(new InboxEvent.Overdue(each)));
+    }
+
+    private static String keys(WaitingInstance waiting) {
+        StringJoiner keys = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        if (waiting.correlationKey() != null) {
+            keys.add("key " + Texts.printable(waiting.correlationKey()));
+        }
+        if (waiting.businessKey() != null) {
+            keys.add("business key " + Texts.printable(waiting.businessKey()));
+        }
+        return keys.toString();
     }
 }

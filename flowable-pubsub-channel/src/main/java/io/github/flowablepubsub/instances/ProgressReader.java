@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Progress;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
@@ -120,7 +121,7 @@ final class ProgressReader {
         Map<String, Long> executions = byActivity(mapper.executions(instance));
         Map<String, Long> failed = byActivity(mapper.failedJobCounts(instance));
         Map<String, Long> overdue = new WaitQuery(session, channels, List.of(instance))
-                .overdue(false, MAX_OVERDUE).instances().stream()
+                .page(Waits.Filter.OVERDUE, null, MAX_OVERDUE).instances().stream()
                         .map(WaitingInstance::activity)
                         .filter(Objects::nonNull)
                         .collect(Collectors.groupingBy(activity -> activity, Collectors.counting()));

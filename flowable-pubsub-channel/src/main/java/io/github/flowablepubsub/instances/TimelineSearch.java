@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -60,24 +61,33 @@ final class TimelineSearch {
     }
 
     Timeline byText(String text) {
-        addInstances(false, List.of(text));
-        addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, List.of(text), MAX_ENTRIES));
+        // Generated instance ids are in lower case.
+        List<String> ids = List.of(text, text.toLowerCase(Locale.ROOT));
+        addInstances(false, ids);
+        addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, ids, MAX_ENTRIES));
         Set<ChannelId> stored = session.operators().channels(MAX_CHANNELS);
         if (!stored.isEmpty()) {
             addMessages(mapper.messagesWithId(stored, text));
         }
         addActions(ActionMapper.AuditColumn.MESSAGE_ID_, List.of(text));
-        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, List.of(text));
+        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, ids);
         addKey(text);
 
-        String prefix = forEngineTables(text);
-        List<String> suggestions =
-                new ArrayList<>(mapper.keysFrom(prefix, prefix.replaceAll("([!%_])", "!$1") + "%", MAX_KEYS));
-        suggestions.remove(text);
-        if (messages.isEmpty() && instances.isEmpty() && actions.isEmpty() && suggestions.size() == 1) {
-            addKey(suggestions.remove(0));
+        KeySearch search = new KeySearch(mapper, correlations, forEngineTables(text));
+        Set<String> suggestions = new LinkedHashSet<>(search.storedKeys());
+        if (messages.isEmpty() && instances.isEmpty() && actions.isEmpty()) {
+            suggestions.addAll(search.keysOfInstances());
+            // Keys that differ in case are different orders, so several spellings are only suggested.
+            List<String> spellings =
+                    suggestions.stream().filter(text::equalsIgnoreCase).toList();
+            List<String> meant = spellings.isEmpty() ? List.copyOf(suggestions) : spellings;
+            if (meant.size() == 1) {
+                addKey(meant.get(0));
+                suggestions.remove(meant.get(0));
+            }
         }
-        return timeline(suggestions);
+        suggestions.remove(text);
+        return timeline(List.copyOf(suggestions));
     }
 
     Timeline byRow(long row) {

@@ -10,11 +10,18 @@ import org.jspecify.annotations.Nullable;
  * @param others number of messages that were not changed, because they had changed meanwhile, were refused or were busy
  * @param examples the results of the first unchanged messages, at most {@value #MAX_EXAMPLES}
  * @param next the cursor with which to continue; null if all matching messages were processed
+ * @param operation id of the operation's first audit entry; null as long as it has changed no message
  */
-public record InboxBulk(int done, int others, List<RepairResult> examples, @Nullable Long next) {
+public record InboxBulk(
+        int done, int others, List<RepairResult> examples, @Nullable Long next, @Nullable Long operation) {
 
     /** The maximum number of results in {@link #examples()}. */
     public static final int MAX_EXAMPLES = 20;
+
+    /** Creates a result that names no audit entry. */
+    public InboxBulk(int done, int others, List<RepairResult> examples, @Nullable Long next) {
+        this(done, others, examples, next, null);
+    }
 
     /**
      * Returns false, because a bulk operation does not wait for the relay.

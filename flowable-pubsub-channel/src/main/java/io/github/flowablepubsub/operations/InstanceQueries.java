@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.store.InboxSession;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public interface InstanceQueries {
 
-    Waits waiting(int limit);
+    Waits waiting(Waits.Filter filter, @Nullable String after, int limit);
 
-    Waits overdue(int limit);
+    List<Waits.Group> waitGroups(Waits.Filter filter);
+
+    List<WaitingInstance> similar(long row);
 
     Sends sends(int limit);
 

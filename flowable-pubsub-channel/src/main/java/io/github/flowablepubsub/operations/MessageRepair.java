@@ -31,6 +31,7 @@ import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.List;
@@ -100,8 +101,7 @@ public final class MessageRepair {
         return RowChange.discarded(Reason.named(row.reason()), error);
     }
 
-    RepairResult retry(Seen seen, String actor, @Nullable String why, Duration patience) {
-        OperatorAction action = new OperatorAction(OperatorAction.Kind.RETRY, actor, why);
+    RepairResult retry(Seen seen, OperatorAction action, Duration patience) {
         String by = action.actor();
         Operation opened = (session, row) -> {
             boolean due = row.nextAttempt() == null || !row.nextAttempt().isAfter(row.now());
@@ -153,8 +153,7 @@ public final class MessageRepair {
         });
     }
 
-    RepairResult discard(Seen seen, String actor, String why, Duration patience) {
-        OperatorAction action = new OperatorAction(OperatorAction.Kind.DISCARD, actor, why);
+    RepairResult discard(Seen seen, OperatorAction action, Duration patience) {
         String by = action.actor();
         String reason = action.why();
         Operation discarded = (session, row) -> discarded(row, prefixedError("Discarded: " + reason, row));
@@ -202,14 +201,17 @@ public final class MessageRepair {
     private Triggered deliver(InboxSession session, InboxMessage row, String receiver) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED) {
-            throw refused(row, "It is " + row.state() + "; only a parked message is delivered to whom one has chosen");
+            throw refused(
+                    row,
+                    "It is " + Explanation.word(row.state())
+                            + "; only a parked message is delivered to whom one has chosen");
         } else if (channel == null) {
             throw refused(
                     row, "This node knows no channel " + row.channel() + ": deploy it, or use a node that has it");
         }
         Incoming message = incoming(session, row);
         if (message == null) {
-            throw refused(row, "Its body was cleared after policy.retention.payload; have the publisher send it again");
+            throw refused(row, "Its body was cleared after the retention period; have the publisher send it again");
         }
         if (session.actions().pauses().stream()
                 .anyMatch(pause -> pause.channelId().equals(row.channel()))) {
@@ -342,7 +344,7 @@ public final class MessageRepair {
         return new Busy(
                 seen.id(),
                 "Messages of its key are being delivered, or others changed it at the same time; tried for "
-                        + patience.toMillis() + " ms");
+                        + DurationText.of(patience));
     }
 
     /**
@@ -372,7 +374,7 @@ public final class MessageRepair {
         if (row == null || !row.seen().equals(seen)) {
             throw notAsSeen(session, seen.id());
         } else if (row.state().successors().isEmpty()) {
-            throw refused(row, "It is " + row.state() + ", which is final");
+            throw refused(row, "It is " + Explanation.word(row.state()) + ", which is final");
         }
         return work.apply(session, row);
     }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * An operator's action with its actor and reason, validated for the audit trail.
  *
  * @param why null if the operator gave no reason
+ * @param mark the start of the audit entry's detail, which links it to a bulk operation; empty for a single action
  */
-record OperatorAction(Kind kind, String actor, @Nullable String why) {
+record OperatorAction(Kind kind, String actor, @Nullable String why, String mark) {
     private static final int MAX_ACTOR = 255;
     private static final int MAX_TEXT = 1000;
 
@@ -38,9 +39,13 @@ record OperatorAction(Kind kind, String actor, @Nullable String why) {
         }
     }
 
+    OperatorAction(Kind kind, String actor, @Nullable String why) {
+        this(kind, actor, why, "");
+    }
+
     /** Writes the audit entry, in the transaction of the change. */
     void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
-        session.actions().audit(subject, kind.name(), actor, why, Texts.storable(detail, MAX_TEXT));
+        session.actions().audit(subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT));
     }
 
     static String required(String what, @Nullable String value) {

@@ -8,25 +8,23 @@ import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
-import io.github.flowablepubsub.operations.RepairResult.Done;
-import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +60,6 @@ public final class PubSubInboxService {
 
     private static final int MAX_SEARCH = 4000;
     private static final int MAX_CHANNELS = 200;
-    private static final int BULK_PAGE = 100;
-    private static final int BULK_TRIES = 5;
-
-    /** How long a bulk method waits for a message that is being delivered. */
-    private static final Duration BULK_PATIENCE = Duration.ofMillis(200);
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
@@ -132,12 +125,28 @@ public final class PubSubInboxService {
 
     private InboxPage page(InboxFilter filter, long after, boolean newest, int limit) {
         checkLimit(limit);
-        // One extra row reveals whether there is another page.
-        List<InboxMessage> found =
-                transactions.call(session -> session.operators().page(filter, after, newest, limit + 1));
-        return found.size() <= limit
-                ? new InboxPage(found, null)
-                : new InboxPage(found.subList(0, limit), found.get(limit - 1).id());
+        return new MessageQueries(transactions).page(filter, after, newest, limit);
+    }
+
+    /**
+     * Counts the unfinished messages that match the filter by event, state and reason, largest count first. Counts up to
+     * {@value InboxGroups#LIMIT} messages for each state.
+     *
+     * @throws IllegalArgumentException if the filter names only final states
+     */
+    public List<InboxCount> count(InboxFilter filter) {
+        return new MessageQueries(transactions).count(filter);
+    }
+
+    /**
+     * Returns the ids of the unfinished messages that match the filter now, for {@link #retrySelected} and
+     * {@link #discardSelected}.
+     *
+     * @param newest true for newest first, as a discard needs them; false for oldest first
+     * @throws IllegalArgumentException if the filter names only final states
+     */
+    public InboxSelection select(InboxFilter filter, boolean newest) {
+        return new MessageQueries(transactions).select(filter, newest);
     }
 
     /** Returns the message with the given row id; empty if there is no such row. */
@@ -241,7 +250,7 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the actor is blank
      */
     public RepairResult retry(Seen seen, String actor, @Nullable String why) {
-        return repair.retry(seen, actor, why, MessageRepair.PATIENCE);
+        return repair.retry(seen, new OperatorAction(OperatorAction.Kind.RETRY, actor, why), MessageRepair.PATIENCE);
     }
 
     /**
@@ -290,7 +299,8 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult discard(Seen seen, String actor, String why) {
-        return repair.discard(seen, actor, why, MessageRepair.PATIENCE);
+        return repair.discard(
+                seen, new OperatorAction(OperatorAction.Kind.DISCARD, actor, why), MessageRepair.PATIENCE);
     }
 
     /**
@@ -363,7 +373,7 @@ public final class PubSubInboxService {
      *     or if a message matches and the actor is blank
      */
     public InboxBulk retryAll(InboxFilter filter, long after, int max, String actor, @Nullable String why) {
-        return all(filter, after, max, false, seen -> repair.retry(seen, actor, why, BULK_PATIENCE));
+        return bulk(OperatorAction.Kind.RETRY, filter, actor, why).all(after, max);
     }
 
     /**
@@ -378,7 +388,32 @@ public final class PubSubInboxService {
      */
     public InboxBulk discardAll(InboxFilter filter, long before, int max, String actor, String why) {
         long from = before == 0 ? Long.MAX_VALUE : before;
-        return all(filter, from, max, true, seen -> repair.discard(seen, actor, why, BULK_PATIENCE));
+        return bulk(OperatorAction.Kind.DISCARD, filter, actor, why).all(from, max);
+    }
+
+    /**
+     * Retries those of the given messages that still match the filter, oldest first. The others are reported as
+     * {@link RepairResult.NotAsSeen}.
+     *
+     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored
+     * @param operation {@link InboxBulk#operation()} of the previous call, to continue its line of the audit trail; null
+     *     for the first call
+     * @param why the reason for the audit trail; may be null
+     * @throws IllegalArgumentException if the filter names no channel or only final states, if the operation has another
+     *     action, actor or reason, or if a message matches and the actor is blank
+     */
+    public InboxBulk retrySelected(
+            InboxFilter filter, Collection<Long> ids, @Nullable Long operation, String actor, @Nullable String why) {
+        return bulk(OperatorAction.Kind.RETRY, filter, actor, why).selected(ids, operation);
+    }
+
+    /**
+     * Discards those of the given messages that still match the filter, newest first. The parameters are those of
+     * {@link #retrySelected}, but the reason is required.
+     */
+    public InboxBulk discardSelected(
+            InboxFilter filter, Collection<Long> ids, @Nullable Long operation, String actor, String why) {
+        return bulk(OperatorAction.Kind.DISCARD, filter, actor, why).selected(ids, operation);
     }
 
     /**
@@ -388,8 +423,34 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public Waits waiting(int limit) {
+        return waiting(Waits.Filter.ALL, null, limit);
+    }
+
+    /**
+     * Returns a page of the waits that match the filter, longest first. See {@link #waiting(int)}.
+     *
+     * @param after {@link Waits#next()} of the previous page; null for the first page
+     * @throws IllegalArgumentException if the cursor is invalid, or the limit is not between 1 and {@value #MAX_PAGE}
+     */
+    public Waits waiting(Waits.Filter filter, @Nullable String after, int limit) {
         checkLimit(limit);
-        return instances.waiting(limit);
+        return instances.waiting(filter, after, limit);
+    }
+
+    /** Counts the waiting instances that match the filter by process, activity and event, largest group first. */
+    public List<Waits.Group> waitGroups(Waits.Filter filter) {
+        return instances.waitGroups(filter);
+    }
+
+    /**
+     * Returns up to five instances that wait for a message's event with nearly its correlation key. The search is
+     * bounded: it finds a key with one typo among all instances, and one with more typos among the newest 500.
+     *
+     * @param id id of the message's row
+     * @return empty if there is no such row, or its message has no key
+     */
+    public List<WaitingInstance> similar(long id) {
+        return instances.similar(id);
     }
 
     /**
@@ -398,8 +459,7 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public Waits overdue(int limit) {
-        checkLimit(limit);
-        return instances.overdue(limit);
+        return waiting(Waits.Filter.OVERDUE, null, limit);
     }
 
     /**
@@ -445,8 +505,8 @@ public final class PubSubInboxService {
      * Finds the messages, instances and operator actions of one business object, such as an order. A prefix that
      * matches several keys gives {@link Timeline#suggestions()}.
      *
-     * @param text a correlation key or its prefix, a business key, a message id or an instance id; surrounding spaces
-     *     are ignored
+     * @param text a correlation key or its prefix, a business key, a message id or an instance id; case and
+     *     surrounding spaces are ignored
      * @return a timeline without entries if nothing matches
      * @throws IllegalArgumentException if the text is blank or longer than 4,000 characters
      */
@@ -503,6 +563,27 @@ public final class PubSubInboxService {
     }
 
     /**
+     * Returns a page of the audit trail in which a bulk operation is one element, newest first.
+     *
+     * @param before id of the first entry of the previous page's last element; {@link Long#MAX_VALUE} for the first page
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
+    public List<AuditOperation> auditOperations(long before, int limit) {
+        checkLimit(limit);
+        return transactions.call(session -> new AuditTrail(session).operations(before, limit));
+    }
+
+    /**
+     * Returns a page of the entries of one operation, as {@link #audit(long, int)} does for all.
+     *
+     * @param operation id of {@link AuditOperation#first()}
+     */
+    public List<AuditEntry> auditOf(long operation, long before, int limit) {
+        checkLimit(limit);
+        return transactions.call(session -> new AuditTrail(session).entriesOf(operation, before, limit));
+    }
+
+    /**
      * Pauses an inbound channel on all nodes until it is resumed. No node starts a delivery after this returns; running
      * deliveries finish. With the scope {@code CONSUMPTION}, nodes also stop pulling within seconds.
      *
@@ -539,67 +620,7 @@ public final class PubSubInboxService {
         }
     }
 
-    /** Applies a change to the matching messages page by page, so that memory use does not grow with their number. */
-    private InboxBulk all(
-            InboxFilter filter, long from, int max, boolean newestFirst, Function<Seen, RepairResult> change) {
-        if (max < 1) {
-            throw new IllegalArgumentException("At most " + max + " messages were asked for, allowed: 1 and more");
-        }
-        InboxFilter unfinished = unfinished(filter);
-        List<InboxMessage> newest = findNewest(unfinished, Long.MAX_VALUE, 1).messages();
-        long last = newest.isEmpty() ? 0 : newest.get(0).id();
-        int done = 0;
-        int others = 0;
-        List<RepairResult> examples = new ArrayList<>();
-        int left = max;
-        Long cursor = from;
-        while (cursor != null && left > 0) {
-            InboxPage page = page(unfinished, cursor, newestFirst, Math.min(left, BULK_PAGE));
-            cursor = page.next();
-            left -= page.messages().size();
-            for (InboxMessage message : page.messages()) {
-                if (message.id() > last && !newestFirst) { // stored after this call began
-                    return new InboxBulk(done, others, examples, null);
-                }
-                RepairResult result = change(message, unfinished, change);
-                if (result instanceof Done) {
-                    done++;
-                } else if (++others <= InboxBulk.MAX_EXAMPLES) {
-                    examples.add(result);
-                }
-            }
-        }
-        return new InboxBulk(done, others, examples, cursor);
-    }
-
-    /**
-     * Changes one message, and tries again if it has only moved to another state that the filter selects, as when it is
-     * no longer held back.
-     */
-    private RepairResult change(InboxMessage message, InboxFilter filter, Function<Seen, RepairResult> change) {
-        RepairResult result = change.apply(message.seen());
-        for (int tries = 1; tries < BULK_TRIES && result instanceof NotAsSeen && filter.reason() == null; tries++) {
-            InboxMessage now = get(message.id()).orElse(null);
-            if (now == null || !filter.states().contains(now.state())) {
-                return result;
-            }
-            result = change.apply(now.seen());
-        }
-        return result;
-    }
-
-    private static InboxFilter unfinished(InboxFilter filter) {
-        if (filter.channelKey() == null) {
-            throw new IllegalArgumentException("A bulk operation names a channel, or " + InboxFilter.ANY_CHANNEL
-                    + " for those of all channels; this one names none");
-        }
-        List<MessageState> states = filter.states().stream()
-                .filter(state -> !state.successors().isEmpty())
-                .toList();
-        if (states.isEmpty()) {
-            throw new IllegalArgumentException("The filter names only states that are final (" + filter.states()
-                    + "), allowed: one or more of " + InboxFilter.UNFINISHED.states());
-        }
-        return filter.withStates(states);
+    private BulkRepair bulk(OperatorAction.Kind kind, InboxFilter filter, String actor, @Nullable String why) {
+        return new BulkRepair(transactions, repair, kind, filter, actor, why);
     }
 }

@@ -1,19 +1,96 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The instances that wait for a message, with their totals.
+ * A page of the instances that wait for a message, with the totals of all pages. An instance is listed once for each of
+ * its subscriptions.
  *
- * @param byChannel the total number of waiting subscriptions by channel key, whatever the query's limit
+ * @param byChannel the number of waiting subscriptions by {@link WaitingInstance#channel()}
  * @param instances the longest-waiting instances up to the query's limit, oldest first
+ * @param instanceCount the number of different instances
+ * @param overdueCount the number of different instances that are overdue
+ * @param next the cursor of the next page; null on the last page
  */
-public record Waits(Map<String, Long> byChannel, List<WaitingInstance> instances) {
+public record Waits(
+        Map<String, Long> byChannel,
+        List<WaitingInstance> instances,
+        long instanceCount,
+        long overdueCount,
+        @Nullable String next) {
+
+    /** Creates a last page, whose instances are counted from the list. */
+    public Waits(Map<String, Long> byChannel, List<WaitingInstance> instances) {
+        this(
+                byChannel,
+                instances,
+                count(instances),
+                count(instances.stream().filter(WaitingInstance::overdue).toList()),
+                null);
+    }
+
+    private static long count(List<WaitingInstance> instances) {
+        return instances.stream().map(WaitingInstance::instance).distinct().count();
+    }
 
     /** Returns the number of waiting subscriptions over all channels, including those that are not listed. */
     public long total() {
         return byChannel.values().stream().mapToLong(Long::longValue).sum();
     }
+
+    /**
+     * Selects waits. A null criterion matches every wait.
+     *
+     * @param process key of the process definition; empty for cases
+     * @param activity id of the activity; empty for cases
+     * @param event event key, or the name of a plain BPMN message
+     * @param olderThan minimum duration of the wait
+     * @param overdue whether only overdue waits match
+     */
+    public record Filter(
+            @Nullable String process,
+            @Nullable String activity,
+            @Nullable String event,
+            @Nullable Duration olderThan,
+            boolean overdue) {
+
+        /** Selects all waits. */
+        public static final Filter ALL = new Filter(null, null, null, null, false);
+
+        /** Selects all overdue waits. */
+        public static final Filter OVERDUE = new Filter(null, null, null, null, true);
+
+        /**
+         * Creates a filter.
+         *
+         * @throws IllegalArgumentException if {@code olderThan} is negative
+         */
+        public Filter {
+            if (olderThan != null && olderThan.isNegative()) {
+                throw new IllegalArgumentException("A filter's age (olderThan) is negative, allowed: zero or longer");
+            }
+        }
+    }
+
+    /**
+     * The instances that wait for one event at one activity, over all versions of a process. Cases are grouped by event
+     * alone.
+     *
+     * @param process key of the process definition; empty for cases
+     * @param activity id of the activity; empty for cases
+     * @param instances number of different instances
+     * @param overdue number of those that are overdue
+     */
+    public record Group(
+            String process,
+            @Nullable String processName,
+            String activity,
+            @Nullable String activityName,
+            String event,
+            long instances,
+            long overdue) {}
 }

@@ -38,8 +38,20 @@ public interface ActionMapper {
     /** Returns a page of audit entries with ids below {@code before}, newest first. */
     List<AuditEntry> auditPage(long before, int limit);
 
+    /** Returns a page like {@link #auditPage}, without the entries whose detail matches the pattern. */
+    List<AuditEntry> auditPageWithout(String pattern, long before, int limit);
+
+    /** Returns a page of the entry {@code first} and the later ones whose detail matches the pattern, newest first. */
+    List<AuditEntry> auditPageOf(long first, String pattern, long before, int limit);
+
+    record DetailCount(String detail, String channel, Long entries) {}
+
+    /** Counts the entries with ids above {@code after} whose detail matches the pattern. */
+    List<DetailCount> auditDetails(String pattern, long after);
+
     /** Indexed columns of the audit trail. */
     enum AuditColumn {
+        ID_,
         INBOX_ID_,
         MESSAGE_ID_,
         CORRELATION_KEY_,

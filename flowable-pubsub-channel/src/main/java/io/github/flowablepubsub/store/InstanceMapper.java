@@ -33,12 +33,34 @@ public interface InstanceMapper {
     /** Selects the subscriptions of some groups that were created up to a point in time. */
     record Cutoff(List<String> groups, Instant createdBy) {}
 
-    /**
-     * Counts waiting subscriptions by event, definition, activity and tenant. A null argument does not restrict the
-     * result.
-     */
-    List<WaitGroup> waitGroups(@Nullable List<Cutoff> cutoffs, @Nullable Collection<String> instances);
+    /** Groups the waiting subscriptions of some instances, or of all if {@code instances} is null. */
+    List<WaitGroup> waitGroups(@Nullable Collection<String> instances);
 
+    /**
+     * The counts of one bucket of groups.
+     *
+     * @param bucket index of the bucket
+     * @param overdue number of overdue instances
+     */
+    record WaitCount(Integer bucket, Long subscriptions, Long instances, Long overdue) {}
+
+    /**
+     * Counts the selected subscriptions and their instances.
+     *
+     * @param buckets the ids of the groups that are counted together; each selected group is in one bucket
+     * @param overdue selects the overdue subscriptions
+     */
+    List<WaitCount> waitCounts(
+            List<Cutoff> cutoffs,
+            @Nullable Collection<String> instances,
+            List<List<String>> buckets,
+            List<Cutoff> overdue);
+
+    /**
+     * One waiting subscription.
+     *
+     * @param configuration the hash of its correlation values; null if it has none
+     */
     record WaitRow(
             String id,
             String group,
@@ -46,10 +68,33 @@ public interface InstanceMapper {
             String definition,
             @Nullable String activity,
             @Nullable String businessKey,
-            Instant since) {}
+            Instant since,
+            @Nullable String configuration) {}
 
+    /** The last subscription of the previous page. */
+    record WaitCursor(Instant since, String id) {}
+
+    /** Returns a page of subscriptions, oldest first. With {@code newest}, the limit keeps the most recent ones. */
     List<WaitRow> waits(
-            List<Cutoff> cutoffs, @Nullable Collection<String> instances, boolean cases, boolean newest, int limit);
+            List<Cutoff> cutoffs,
+            @Nullable Collection<String> instances,
+            @Nullable WaitCursor after,
+            boolean cases,
+            boolean newest,
+            int limit);
+
+    /** Returns the subscriptions that have one of these hashes, from the engine's index. */
+    List<WaitRow> waitsWith(List<Cutoff> cutoffs, Collection<String> configurations, boolean cases, int limit);
+
+    /**
+     * A variable's value as text.
+     *
+     * @param scope id of the execution or case that holds it
+     */
+    record VariableText(String instance, String scope, String name, String text) {}
+
+    /** Returns the variables with these names, local ones included. */
+    List<VariableText> variableTexts(Collection<String> instances, Collection<String> names, int limit);
 
     /** Asynchronous jobs of one activity in one state. */
     record JobGroup(String id, String state, String definition, String activity, Long jobs) {}
@@ -106,8 +151,17 @@ public interface InstanceMapper {
 
     List<String> variableValues(Collection<String> instances, Collection<String> names);
 
-    /** Correlation keys and business keys that match a prefix pattern. */
+    /** Returns those of the hashes that an instance subscribes with. */
+    List<String> subscribedConfigurations(Collection<String> configurations);
+
+    /** Returns the values of these variables that equal a text, ignoring case. Scans like {@link #withVariable}. */
+    List<String> variableSpellings(Collection<String> names, String value, int limit);
+
+    /** Returns the correlation keys and business keys from {@code prefix} on that match a pattern, ignoring case. */
     List<String> keysFrom(String prefix, String pattern, int limit);
+
+    /** Returns from each index of correlation keys or business keys the first key that is not below {@code from}. */
+    List<String> firstKeysFrom(String from, boolean history);
 
     /** Indexed columns of the inbox. */
     enum InboxColumn {

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.store;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -29,6 +30,21 @@ public interface OperatorMapper {
      * @param after the id at which the previous page ended
      */
     List<InboxMessage> page(InboxFilter filter, long after, boolean newest, int limit);
+
+    /** Returns those of the given messages that match the filter, in any order. */
+    List<InboxMessage> among(InboxFilter filter, Collection<Long> ids);
+
+    /** Counts the matching messages, up to the limit per state. The filter must name only unfinished states. */
+    List<InboxCount> count(InboxFilter filter, int limit);
+
+    /** A message that matches a filter. */
+    record Match(Long id, @Nullable String event, MessageState state, @Nullable String reason) {}
+
+    /** Returns the oldest or newest matching messages. The filter must name only unfinished states. */
+    List<Match> matches(InboxFilter filter, boolean newest, int limit);
+
+    /** Returns the event keys among a channel's messages with the highest message ids, which are roughly its newest. */
+    List<String> recentEvents(ChannelId channel, int limit);
 
     /** Reads one message, null when there is no such row. */
     @Nullable

@@ -20,6 +20,20 @@
         <include refid="entries"/> where ID_ &lt; #{before} order by ID_ desc limit #{limit}
     </select>
 
+    <select id="auditPageWithout" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
+        <include refid="entries"/> where ID_ &lt; #{before} and coalesce(DETAIL_, '') not like #{pattern} order by ID_ desc limit #{limit}
+    </select>
+
+    <select id="auditPageOf" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
+        <include refid="entries"/> where ID_ >= #{first} and ID_ &lt; #{before} and (ID_ = #{first} or DETAIL_ like #{pattern})
+        order by ID_ desc limit #{limit}
+    </select>
+
+    <select id="auditDetails" resultType="io.github.flowablepubsub.store.ActionMapper$DetailCount" flushCache="true">
+        select DETAIL_, CHANNEL_KEY_, count(*) ENTRIES_ from ${prefix}FLW_PUBSUB_AUDIT
+        where ID_ > #{after} and DETAIL_ like #{pattern} group by DETAIL_, CHANNEL_KEY_
+    </select>
+
     <select id="auditBy" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
         <include refid="entries"/> where ${by} in <foreach collection="values" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by ID_ + 0 desc limit #{limit}

@@ -14,12 +14,17 @@
             and (PROC_INST_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
                 or SCOPE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>)
         </if>
-        <if test="cutoffs != null">
-            and <foreach collection="cutoffs" item="c" open="(" separator=" or " close=")">
-                (CREATED_ &lt;= #{c.createdBy} and <include refid="waitGroup"/>
-                    in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>)
-            </foreach>
-        </if>
+    </sql>
+
+    <sql id="withinCutoffs">
+        <foreach collection="${cutoffs}" item="c" open="(" separator=" or " close=")">
+            (CREATED_ &lt;= #{c.createdBy} and <include refid="waitGroup"/>
+                in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>)
+        </foreach>
+    </sql>
+
+    <sql id="selected">
+        <include refid="subscriptions"/> and <include refid="withinCutoffs"><property name="cutoffs" value="cutoffs"/></include>
     </sql>
 
     <select id="waitGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitGroup" flushCache="true">
@@ -30,19 +35,74 @@
             group by EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '')) g
     </select>
 
-    <select id="waits" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
-        select s.ID_, s.GROUP_, coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_, coalesce(s.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_,
-            <if test="cases">coalesce(s.ACTIVITY_ID_, p.ITEM_DEFINITION_ID_) ACTIVITY_, coalesce(e.BUSINESS_KEY_, c.BUSINESS_KEY_) KEY_,</if>
-            <if test="!cases">s.ACTIVITY_ID_, e.BUSINESS_KEY_,</if> s.CREATED_
-        from (
-            select l.*, <include refid="waitGroup"/> GROUP_ from (
-                select * <include refid="subscriptions"/> order by CREATED_ <if test="newest">desc</if>, ID_ limit #{limit}) l) s
+    <!-- Groups twice, because PostgreSQL sorts all rows for a count(distinct). -->
+    <select id="waitCounts" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitCount" flushCache="true">
+        select BUCKET_, sum(WAITS_) SUBSCRIPTIONS_, count(*) INSTANCES_, sum(LATE_) OVERDUE_ from (
+            select BUCKET_, count(*) WAITS_, max(LATE_) LATE_ from (
+                select coalesce(PROC_INST_ID_, SCOPE_ID_) INSTANCE_,
+                    <if test="buckets.size() == 1">0</if>
+                    <if test="buckets.size() > 1">
+                        case <include refid="waitGroup"/>
+                        <foreach collection="buckets" item="bucket" index="n">
+                            <foreach collection="bucket" item="v"> when #{v} then ${n} </foreach>
+                        </foreach> end
+                    </if> BUCKET_,
+                    <if test="overdue.size() == 0">0</if>
+                    <if test="overdue.size() > 0">
+                        case when <include refid="withinCutoffs"><property name="cutoffs" value="overdue"/></include> then 1 else 0 end
+                    </if> LATE_
+                <include refid="selected"/>) s
+            group by BUCKET_, INSTANCE_) i
+        group by BUCKET_
+    </select>
+
+    <!-- The columns of a WaitRow, from the subscriptions "s" and the tables of "waitJoins". -->
+    <sql id="waitRow">
+        s.ID_, s.GROUP_, coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_, coalesce(s.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_,
+        <if test="cases">coalesce(s.ACTIVITY_ID_, p.ITEM_DEFINITION_ID_) ACTIVITY_, coalesce(e.BUSINESS_KEY_, c.BUSINESS_KEY_) KEY_,</if>
+        <if test="!cases">s.ACTIVITY_ID_, e.BUSINESS_KEY_,</if> s.CREATED_, s.CONFIGURATION_
+    </sql>
+
+    <sql id="waitJoins">
         left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
         <if test="cases">
             left join ${prefix}ACT_CMMN_RU_CASE_INST c on c.ID_ = s.SCOPE_ID_
             left join ${prefix}ACT_CMMN_RU_PLAN_ITEM_INST p on p.ID_ = s.SUB_SCOPE_ID_
         </if>
+    </sql>
+
+    <select id="waits" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
+        select <include refid="waitRow"/> from (
+            select l.*, <include refid="waitGroup"/> GROUP_ from (
+                select * <include refid="selected"/>
+                <if test="after != null">and CREATED_ >= #{after.since} and (CREATED_ > #{after.since} or ID_ > #{after.id})</if>
+                order by CREATED_ <if test="newest">desc</if>, ID_ limit #{limit}) l) s
+        <include refid="waitJoins"/>
         order by s.CREATED_, s.ID_
+    </select>
+
+    <select id="waitsWith" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
+        <bind name="instances" value="null"/>
+        select <include refid="waitRow"/> from (
+            select l.*, <include refid="waitGroup"/> GROUP_ from (
+                select * <include refid="selected"/>
+                and CONFIGURATION_ in <foreach collection="configurations" item="v" open="(" separator="," close=")">#{v}</foreach>
+                order by CREATED_, ID_ limit #{limit}) l) s
+        <include refid="waitJoins"/>
+    </select>
+
+    <sql id="namedVariables">
+        from ${prefix}ACT_RU_VARIABLE
+        where ${instanceColumn} in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and TEXT_ is not null and NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </sql>
+
+    <select id="variableTexts" resultType="io.github.flowablepubsub.store.InstanceMapper$VariableText" flushCache="true">
+        select PROC_INST_ID_ INSTANCE_, coalesce(EXECUTION_ID_, '') SCOPE_, NAME_, TEXT_
+        <include refid="namedVariables"><property name="instanceColumn" value="PROC_INST_ID_"/></include>
+        union all select SCOPE_ID_ INSTANCE_, SCOPE_ID_ SCOPE_, NAME_, TEXT_
+        <include refid="namedVariables"><property name="instanceColumn" value="SCOPE_ID_"/></include>
+        order by 1 limit #{limit}
     </select>
 
     <!-- An asynchronous task with sendSynchronously sends in its continuation job. -->
@@ -112,14 +172,41 @@
         where TEXT_ is not null and NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
     </select>
 
+    <select id="subscribedConfigurations" resultType="string" flushCache="true">
+        select distinct CONFIGURATION_ from ${prefix}ACT_RU_EVENT_SUBSCR
+        where CONFIGURATION_ in <foreach collection="configurations" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+
+    <select id="variableSpellings" resultType="string" flushCache="true">
+        select distinct TEXT_ from ${prefix}ACT_RU_VARIABLE
+        where NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and char_length(TEXT_) = char_length(#{value}) and lower(TEXT_) = lower(#{value}) limit #{limit}
+    </select>
+
+    <sql id="firstKey">
+        select KEY_ from (select ${column} KEY_ from ${prefix}${table} where ${column} >= #{from} order by ${column} limit 1) k_${table}
+    </sql>
+
+    <select id="firstKeysFrom" resultType="string" flushCache="true">
+        <include refid="firstKey"><property name="table" value="FLW_PUBSUB_INBOX"/><property name="column" value="CORRELATION_KEY_"/></include>
+        union all
+        <include refid="firstKey"><property name="table" value="FLW_PUBSUB_AUDIT"/><property name="column" value="CORRELATION_KEY_"/></include>
+        union all
+        <include refid="firstKey"><property name="table" value="ACT_RU_EXECUTION"/><property name="column" value="BUSINESS_KEY_"/></include>
+        <if test="history">
+            union all
+            <include refid="firstKey"><property name="table" value="ACT_HI_PROCINST"/><property name="column" value="BUSINESS_KEY_"/></include>
+        </if>
+    </select>
+
     <!-- Reads a bounded index range first: with a linguistic collation, PostgreSQL uses no index for "like". -->
     <select id="keysFrom" resultType="string" flushCache="true">
         select KEY_ from (
             select CORRELATION_KEY_ KEY_ from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ >= #{prefix} order by CORRELATION_KEY_ limit 5000) m
-        where KEY_ like #{pattern} escape '!'
+        where lower(KEY_) like lower(#{pattern}) escape '!'
         union select KEY_ from (
             select BUSINESS_KEY_ KEY_ from ${prefix}ACT_RU_EXECUTION where BUSINESS_KEY_ >= #{prefix} order by BUSINESS_KEY_ limit 5000) e
-        where KEY_ like #{pattern} escape '!'
+        where lower(KEY_) like lower(#{pattern}) escape '!'
         order by 1 limit #{limit}
     </select>
 

@@ -32,35 +32,77 @@
     </sql>
 
     <!--
-        The state is a literal, because PostgreSQL's generic plan can't use a partial index for one state. concat()
-        turns a condition into a mere filter on rows found by another column: H2 and MariaDB would otherwise choose the
-        wrong index, and sort.
+        Selects the rows in the state "s". It is a literal, because PostgreSQL's generic plan can't use a partial index
+        for one state. concat() turns a condition into a mere filter on rows found by another column: H2 and MariaDB
+        would otherwise choose the wrong index, and sort.
     -->
+    <sql id="inState">
+        <if test="filter.correlationKey == null and filter.messageId == null and filter.reason == null"><include refid="byState"/></if> where
+        <choose><when test="filter.correlationKey != null">concat(i.STATE_, '')</when><otherwise>i.STATE_</otherwise></choose> =
+        <choose><when test="s.name() == 'OPEN'">'OPEN'</when><when test="s.name() == 'WAITING'">'WAITING'</when>
+        <when test="s.name() == 'PARKED'">'PARKED'</when><when test="s.name() == 'DONE'">'DONE'</when>
+        <otherwise>'DISCARDED'</otherwise></choose>
+    </sql>
+
+    <!-- The conditions of a filter, apart from its states. -->
+    <sql id="criteria">
+        <if test="!filter.anyChannel()">and
+            <choose><when test="filter.messageId != null">i.CHANNEL_KEY_</when>
+            <otherwise>concat(i.CHANNEL_KEY_, '')</otherwise></choose> = #{filter.channelKey}</if>
+        <if test="filter.channelTenantId != null">and i.CHANNEL_TENANT_ID_ = #{filter.channelTenantId}</if>
+        <if test="filter.reason != null">and i.REASON_ = #{filter.reason}</if>
+        <if test="filter.eventKey != null">and i.EVENT_KEY_ = #{filter.eventKey}</if>
+        <if test="filter.correlationKey != null">and i.CORRELATION_KEY_ = #{filter.correlationKey}</if>
+        <if test="filter.messageId != null">and i.MESSAGE_ID_ = #{filter.messageId}</if>
+        <if test="filter.olderThan != null">and i.RECEIVED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{filter.olderThanMicros}"/></include></if>
+        <if test="filter.errorText != null">and lower(i.LAST_ERROR_) like #{filter.errorPattern} escape '!'</if>
+    </sql>
+
     <select id="page" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="filter.states" item="s" index="n" separator=" union all ">
         select <include refid="pubsub.utcHint"/> * from (
-            select <include refid="inboxMessage"/>
-            <if test="filter.correlationKey == null and filter.messageId == null and filter.reason == null"><include refid="byState"/></if> where
-            <choose><when test="filter.correlationKey != null">concat(i.STATE_, '')</when><otherwise>i.STATE_</otherwise></choose> =
-            <choose><when test="s.name() == 'OPEN'">'OPEN'</when><when test="s.name() == 'WAITING'">'WAITING'</when>
-            <when test="s.name() == 'PARKED'">'PARKED'</when><when test="s.name() == 'DONE'">'DONE'</when>
-            <otherwise>'DISCARDED'</otherwise></choose>
+            select <include refid="inboxMessage"/> <include refid="inState"/>
             <if test="newest">and i.ID_ &lt; #{after}</if><if test="!newest">and i.ID_ > #{after}</if>
-            <if test="!filter.anyChannel()">and
-                <choose><when test="filter.messageId != null">i.CHANNEL_KEY_</when>
-                <otherwise>concat(i.CHANNEL_KEY_, '')</otherwise></choose> = #{filter.channelKey}</if>
             <if test="s.name() == 'OPEN'"><include refid="partialIndex"/></if>
-            <if test="filter.channelTenantId != null">and i.CHANNEL_TENANT_ID_ = #{filter.channelTenantId}</if>
-            <if test="filter.reason != null">and i.REASON_ = #{filter.reason}</if>
-            <if test="filter.eventKey != null">and i.EVENT_KEY_ = #{filter.eventKey}</if>
-            <if test="filter.correlationKey != null">and i.CORRELATION_KEY_ = #{filter.correlationKey}</if>
-            <if test="filter.messageId != null">and i.MESSAGE_ID_ = #{filter.messageId}</if>
-            <if test="filter.olderThan != null">and i.RECEIVED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{filter.olderThanMicros}"/></include></if>
-            <if test="filter.errorText != null">and lower(i.LAST_ERROR_) like #{filter.errorPattern} escape '!'</if>
+            <include refid="criteria"/>
             order by i.STATE_ <if test="newest">desc</if>, i.ID_ <if test="newest">desc</if> limit #{limit}) p_${n}
         </foreach>
         order by 1 <if test="newest">desc</if> limit #{limit}
+    </select>
+
+    <select id="among" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="inboxMessage"/>
+        where i.ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and concat(i.STATE_, '') in <foreach collection="filter.states" item="s" open="(" separator="," close=")">#{s}</foreach>
+        <include refid="criteria"/>
+    </select>
+
+    <sql id="matching">
+        select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_ from ${prefix}FLW_PUBSUB_INBOX i
+        <include refid="inState"/> <include refid="partialIndex"/> <include refid="criteria"/>
+    </sql>
+
+    <select id="count" resultType="io.github.flowablepubsub.inbox.InboxCount" flushCache="true">
+        <include refid="pubsub.select"/> EVENT_KEY_, STATE_, REASON_, count(*) MESSAGES_ from (
+            <foreach collection="filter.states" item="s" index="n" separator=" union all ">
+                select * from (<include refid="matching"/> limit #{limit}) c_${n}
+            </foreach>) m
+        group by EVENT_KEY_, STATE_, REASON_
+    </select>
+
+    <!-- "+ 0" keeps the planner from walking the primary key through the finished rows. -->
+    <select id="matches" resultType="io.github.flowablepubsub.store.OperatorMapper$Match" flushCache="true">
+        <include refid="pubsub.select"/> * from (
+            <foreach collection="filter.states" item="s" separator=" union all "><include refid="matching"/></foreach>) m
+        order by ID_ + 0 <if test="newest">desc</if> limit #{limit}
+    </select>
+
+    <select id="recentEvents" resultType="string" flushCache="true">
+        select distinct EVENT_KEY_ from (
+            select EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            order by CHANNEL_KEY_ desc, CHANNEL_TENANT_ID_ desc, MESSAGE_ID_ desc limit #{limit}) r
+        where EVENT_KEY_ is not null
     </select>
 
     <select id="message" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">

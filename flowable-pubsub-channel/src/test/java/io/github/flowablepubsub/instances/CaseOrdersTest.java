@@ -35,6 +35,7 @@ class CaseOrdersTest {
             await().until(() -> inbox.overdue(10).total() == 1);
             WaitingInstance wait = inbox.search("A-1").waiting().get(0);
             assertThat(wait.businessKey()).isEqualTo("Auftrag A-1");
+            assertThat(wait.correlationKey()).isEqualTo("A-1");
 
             lab.inbox.messageInState(lab.server.publish("cases", Models.completion("A-1", 1)), "DONE");
             assertThat(inbox.search("Auftrag A-1").entries())

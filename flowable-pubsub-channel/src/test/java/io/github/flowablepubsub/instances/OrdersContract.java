@@ -35,12 +35,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Waiting instances, search, sends, edits, pauses and the audit trail, on each database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OrdersContract {
+abstract class OrdersContract implements OperatorListsContract {
     private final List<InboxEvent> events = new CopyOnWriteArrayList<>();
     private Lab lab;
     private PubSubInboxService inbox;
 
     abstract TestDatabase kind();
+
+    @Override
+    public Lab lab() {
+        return lab;
+    }
 
     private static ConditionFactory soon() {
         return await().atMost(Duration.ofSeconds(30));
@@ -164,7 +169,8 @@ abstract class OrdersContract {
         age(lab.startOrder("plain", "plain-1"));
         soon().untilAsserted(() -> assertThat(inbox.search("plain-1").waiting())
                 .singleElement()
-                .matches(wait -> wait.overdue() && wait.event().equals("Done")));
+                .matches(wait -> wait.overdue() && wait.event().equals("Done"))
+                .matches(wait -> "plain-1".equals(wait.correlationKey())));
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.github.flowablepubsub.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -160,6 +162,54 @@ public interface InboxQueryContract {
                         Tuple.tuple(MessageState.OPEN, null, 1L));
         assertThat(groups.in(MessageState.PARKED)).isGreaterThanOrEqualTo(3);
         assertThat(groups.groups().get(0).oldest()).isNotNull();
+    }
+
+    @Test
+    default void aFilterIsCountedAndSelectedByEventStateAndReason() {
+        ChannelId channel = bench().newChannel();
+        String old = "STATE_ = 'PARKED', REASON_ = 'NO_MATCH', RECEIVED_AT_ = timestamp '2020-01-01 00:00:00'";
+        long first = stored(channel, "a", old);
+        long second = stored(channel, "b", old);
+        long waiting = stored(channel, "c", "STATE_ = 'WAITING', EVENT_KEY_ = null");
+        stored(channel, "d", "STATE_ = 'DONE', FINISHED_AT_ = CURRENT_TIMESTAMP");
+        InboxFilter all = InboxFilter.UNFINISHED.withChannel(channel.key()).withStates(List.of(MessageState.values()));
+        List<InboxCount> counts = List.of(
+                new InboxCount("e", MessageState.PARKED, "NO_MATCH", 2L),
+                new InboxCount(null, MessageState.WAITING, null, 1L));
+        assertThat(service().count(all)).isEqualTo(counts);
+        assertThat(service().select(all, true))
+                .isEqualTo(new InboxSelection(List.of(waiting, second, first), counts, true));
+        InboxFilter aged = filter(channel, "", "e", null, Duration.ofDays(1), null);
+        assertThat(service().count(aged)).containsExactly(counts.get(0));
+        assertThat(service().select(aged, false).ids()).containsExactly(first, second);
+    }
+
+    @Test
+    default void aSelectionChangesOnlyItsMessagesThatStillMatch_asOneOperationOfTheAuditTrail() {
+        ChannelId channel = bench().newChannel();
+        List<Long> rows = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            rows.add(stored(
+                    channel, "m" + i, "STATE_ = 'PARKED', REASON_ = '" + (i == 2 ? "AMBIGUOUS" : "NO_MATCH") + "'"));
+        }
+        InboxFilter filter = InboxFilter.PARKED.withChannel(channel.key()).withReason(Reason.NO_MATCH);
+        InboxBulk first = service().discardSelected(filter, rows.subList(2, 5), null, "erika", "stale");
+        assertThat(first.done()).isEqualTo(2);
+        assertThat(first.examples()).containsExactly(new RepairResult.NotAsSeen(rows.get(2), MessageState.PARKED));
+        service().discard(service().get(rows.get(2)).orElseThrow().seen(), "kermit", "in between");
+        assertThatThrownBy(() -> service().discardSelected(filter, rows, first.operation(), "kermit", "stale"))
+                .hasMessageContaining("no bulk operation with this action, actor and reason");
+        service().discardSelected(filter, rows.subList(0, 2), first.operation(), "erika", "stale");
+        assertThat(find(filter)).containsExactly(rows.get(5));
+
+        assertThat(service().auditOperations(Long.MAX_VALUE, 2))
+                .extracting(operation -> operation.first().why(), AuditOperation::entries, AuditOperation::channels)
+                .containsExactly(
+                        Tuple.tuple("in between", 1L, List.of(channel.key())),
+                        Tuple.tuple("stale", 4L, List.of(channel.key())));
+        assertThat(service().auditOf(first.operation(), Long.MAX_VALUE, 10))
+                .extracting(AuditEntry::row)
+                .containsExactly(rows.get(0), rows.get(1), rows.get(3), rows.get(4));
     }
 
     @Test

@@ -19,7 +19,7 @@ final class InstanceGauges {
     InstanceGauges(MeterRegistry registry, PubSubRuntime runtime) {
         this.runtime = runtime;
         this.overdue = MultiGauge.builder("flowable.pubsub.instances.overdue")
-                .description("waits that have lasted longer than policy.expectWithin")
+                .description("instances that have waited for longer than policy.expectWithin")
                 .register(registry);
         this.sends = MultiGauge.builder("flowable.pubsub.sends")
                 .description("events that send tasks have not published yet")
@@ -37,10 +37,12 @@ final class InstanceGauges {
                 .map(ChannelId::key)
                 .distinct()
                 .toList()) {
-            overdueRows.add(MultiGauge.Row.of(
-                    Tags.of("channel", channel),
-                    () -> runtime.instanceStatus().overdue().getOrDefault(channel, 0L)));
+            overdueRows.add(overdueRow(channel));
             pausedRows.add(MultiGauge.Row.of(Tags.of("channel", channel), () -> isPaused(channel) ? 1 : 0));
+        }
+        if (overdueRows.size() > 1) {
+            // Among several channels it can be unknown which one brings an event.
+            overdueRows.add(overdueRow(""));
         }
         overdue.register(overdueRows);
         paused.register(pausedRows);
@@ -54,6 +56,12 @@ final class InstanceGauges {
             }
         }
         sends.register(sendRows);
+    }
+
+    private MultiGauge.Row<?> overdueRow(String channel) {
+        return MultiGauge.Row.of(
+                Tags.of("channel", channel),
+                () -> runtime.instanceStatus().overdue().getOrDefault(channel, 0L));
     }
 
     private boolean isPaused(String channel) {

@@ -1,0 +1,124 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.store.InstanceMapper;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the stored keys that a search text means, ignoring case. The indexes of keys are case-sensitive, so it seeks
+ * from one possible spelling to the next, and never scans the messages or instances.
+ */
+final class KeySearch {
+    private static final int MAX_KEYS = 20;
+    private static final int MAX_SEEKS = 100;
+    private static final int MAX_SPELLINGS = 100;
+
+    /** A word with the characters that follow it. */
+    private static final Pattern WORD = Pattern.compile("\\p{L}+\\P{L}*|\\P{L}+");
+
+    private final InstanceMapper mapper;
+    private final CorrelationLookup correlations;
+    private final String text;
+
+    KeySearch(InstanceMapper mapper, CorrelationLookup correlations, String text) {
+        this.mapper = mapper;
+        this.correlations = correlations;
+        this.text = text;
+    }
+
+    /** Returns the keys of messages, operator actions and instances that equal the text or begin with it. */
+    List<String> storedKeys() {
+        Set<String> keys = new TreeSet<>();
+        // A linguistic collation sorts all spellings together, the lower-case one first.
+        Set<String> prefixes = new LinkedHashSet<>(List.of(text.toLowerCase(Locale.ROOT), text));
+        for (String key : seek()) {
+            keys.add(key);
+            prefixes.add(key.substring(0, text.length()));
+        }
+        String pattern = text.replaceAll("([!%_])", "!$1") + "%";
+        prefixes.stream().limit(MAX_KEYS).forEach(prefix -> keys.addAll(mapper.keysFrom(prefix, pattern, MAX_KEYS)));
+        return keys.stream()
+                .sorted(Comparator.comparing(key -> !key.equalsIgnoreCase(text)))
+                .limit(MAX_KEYS)
+                .toList();
+    }
+
+    /** Returns the spellings of the whole text that running instances subscribe with, or hold in a variable. */
+    List<String> keysOfInstances() {
+        List<String> subscribed = correlations.subscribed(wordSpellings(text));
+        return subscribed.isEmpty() ? correlations.variableSpellings(text, MAX_KEYS) : subscribed;
+    }
+
+    /** Returns the first stored key for each spelling of the text that some key begins with. */
+    private Set<String> seek() {
+        boolean history = CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed();
+        Set<String> seen = new TreeSet<>(mapper.firstKeysFrom(text.toLowerCase(Locale.ROOT), history));
+        String from = spellingAbove("");
+        for (int seeks = 0; from != null && seeks < MAX_SEEKS; seeks++) {
+            NavigableSet<String> next = new TreeSet<>(mapper.firstKeysFrom(from, history));
+            if (next.isEmpty()) {
+                break;
+            }
+            seen.addAll(next);
+            // With a linguistic collation, the next key can be below the spelling in binary order.
+            from = spellingAbove(next.first().compareTo(from) > 0 ? next.first() : from);
+        }
+        seen.removeIf(key -> !key.regionMatches(true, 0, text, 0, text.length()));
+        return seen;
+    }
+
+    /** Returns the lowest spelling of the text that is above a key in binary order; null if there is none. */
+    private @Nullable String spellingAbove(String key) {
+        int common = 0;
+        while (common < Math.min(key.length(), text.length()) && cases(common).contains(key.charAt(common))) {
+            common++;
+        }
+        for (int i = Math.min(common, text.length() - 1); i >= 0; i--) {
+            Character higher = i < key.length() ? cases(i).higher(key.charAt(i)) : cases(i).first();
+            if (higher != null) {
+                StringBuilder spelling = new StringBuilder(key.substring(0, i)).append(higher);
+                for (int rest = i + 1; rest < text.length(); rest++) {
+                    spelling.append(cases(rest).first());
+                }
+                return spelling.toString();
+            }
+        }
+        return null;
+    }
+
+    private NavigableSet<Character> cases(int index) {
+        char typed = text.charAt(index);
+        return new TreeSet<>(List.of(typed, Character.toUpperCase(typed), Character.toLowerCase(typed)));
+    }
+
+    /** Returns the spellings in which each word is as typed, in upper case, in lower case or capitalized. */
+    static Set<String> wordSpellings(String text) {
+        List<String> spellings = List.of("");
+        for (String word : WORD.matcher(text).results().map(MatchResult::group).toList()) {
+            spellings = spellings.stream()
+                    .flatMap(start -> spellingsOf(word).map(start::concat))
+                    .limit(MAX_SPELLINGS)
+                    .toList();
+        }
+        Set<String> all = new LinkedHashSet<>(spellingsOf(text).toList());
+        all.addAll(spellings);
+        return all;
+    }
+
+    private static Stream<String> spellingsOf(String word) {
+        String lower = word.toLowerCase(Locale.ROOT);
+        String capitalized = lower.isEmpty() ? lower : Character.toUpperCase(lower.charAt(0)) + lower.substring(1);
+        return Stream.of(word, word.toUpperCase(Locale.ROOT), lower, capitalized)
+                .distinct();
+    }
+}

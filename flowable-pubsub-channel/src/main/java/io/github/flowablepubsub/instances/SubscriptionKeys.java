@@ -1,0 +1,162 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.collect.Lists;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.InstanceMapper;
+import io.github.flowablepubsub.store.InstanceMapper.VariableText;
+import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovers the correlation keys of subscriptions, of which the engine stores only a hash. It guesses values from the
+ * variables that the model names, and accepts the guess whose hash is the subscription's. No expression is evaluated,
+ * because that could call the application's beans.
+ */
+final class SubscriptionKeys {
+    private static final int INSTANCES_PER_QUERY = 500;
+    private static final int MAX_VARIABLES = 5000;
+
+    /** The most guesses for one activity of one instance. A multi-instance activity needs one per token. */
+    private static final int MAX_GUESSES = 1000;
+
+    private static final Pattern EXPRESSION = Pattern.compile("[$#]\\{([^}]*)}");
+    private static final Pattern IDENTIFIER = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_]*");
+
+    private final InstanceMapper mapper;
+    private final Function<WaitRow, Expectation> expectations;
+    private final Map<String, Map<String, String>> parametersByGroup = new HashMap<>();
+
+    SubscriptionKeys(InstanceMapper mapper, Function<WaitRow, Expectation> expectations) {
+        this.mapper = mapper;
+        this.expectations = expectations;
+    }
+
+    /** Returns the keys by subscription id, without those that can't be recovered. */
+    Map<String, String> of(List<WaitRow> rows) {
+        Map<String, List<VariableText>> variables = variables(rows);
+        Map<List<String>, Map<String, String>> guesses = new HashMap<>();
+        Map<String, String> keys = new HashMap<>();
+        for (WaitRow row : rows) {
+            List<VariableText> own = variables.getOrDefault(row.instance(), List.of());
+            String variable = expectations.apply(row).variable();
+            if (variable != null) {
+                own.stream()
+                        .filter(each ->
+                                each.name().equals(variable) && each.scope().equals(row.instance()))
+                        .forEach(each -> keys.put(row.id(), Keys.column(each.text())));
+            } else if (row.configuration() != null) {
+                String key = guesses.computeIfAbsent(List.of(row.instance(), row.group()), unused -> guess(row, own))
+                        .get(row.configuration());
+                if (key != null) {
+                    keys.put(row.id(), key);
+                }
+            }
+        }
+        return keys;
+    }
+
+    private Map<String, String> parameters(WaitRow row) {
+        return parametersByGroup.computeIfAbsent(
+                row.group(), group -> expectations.apply(row).point().parameters());
+    }
+
+    private Map<String, List<VariableText>> variables(List<WaitRow> rows) {
+        Set<String> names = new TreeSet<>();
+        for (WaitRow row : rows) {
+            String variable = expectations.apply(row).variable();
+            if (variable != null) {
+                names.add(variable);
+            } else {
+                parameters(row).values().forEach(expression -> names.addAll(identifiers(expression)));
+            }
+        }
+        if (names.isEmpty()) {
+            return Map.of();
+        }
+        List<String> instances = rows.stream().map(WaitRow::instance).distinct().toList();
+        return Lists.partition(instances, INSTANCES_PER_QUERY).stream()
+                .flatMap(some -> mapper.variableTexts(some, names, MAX_VARIABLES).stream())
+                .collect(Collectors.groupingBy(VariableText::instance));
+    }
+
+    /** Returns the keys that the instance may have subscribed with, by their hash. */
+    private Map<String, String> guess(WaitRow row, List<VariableText> variables) {
+        List<Map<String, Object>> combinations = List.of(Map.of());
+        for (var parameter : parameters(row).entrySet()) {
+            List<String> values = expand(parameter.getValue(), variables, row.businessKey());
+            combinations = combinations.stream()
+                    .flatMap(known -> values.stream().map(value -> with(known, parameter.getKey(), value)))
+                    .limit(MAX_GUESSES)
+                    .toList();
+        }
+        Map<String, String> keys = new HashMap<>();
+        for (Map<String, Object> values : combinations) {
+            String key = Keys.correlationKey(values);
+            if (key != null) {
+                keys.put(CommandContextUtil.getEventRegistry().generateKey(values), key);
+            }
+        }
+        return keys;
+    }
+
+    private static Map<String, Object> with(Map<String, Object> known, String name, String value) {
+        Map<String, Object> more = new HashMap<>(known);
+        more.put(name, value);
+        return more;
+    }
+
+    /** Returns the possible results of a template such as {@code SO-${number}}. */
+    private static List<String> expand(String template, List<VariableText> variables, @Nullable String businessKey) {
+        Matcher expression = EXPRESSION.matcher(template);
+        if (!expression.find()) {
+            return List.of(template);
+        }
+        String before = template.substring(0, expression.start());
+        List<String> after = expand(template.substring(expression.end()), variables, businessKey);
+        return Stream.concat(Stream.ofNullable(businessKey), values(expression.group(1), variables).stream())
+                .distinct()
+                .flatMap(value -> after.stream().map(rest -> before + value + rest))
+                .limit(MAX_GUESSES)
+                .toList();
+    }
+
+    /** Returns the values of the variables in an expression, and for {@code order.id} the JSON fields {@code id}. */
+    private static List<String> values(String expression, List<VariableText> variables) {
+        List<String> names = identifiers(expression);
+        List<String> values = new ArrayList<>();
+        for (VariableText variable : variables) {
+            if (names.contains(variable.name())) {
+                values.add(variable.text());
+                if (names.size() > 1) {
+                    names.forEach(field -> values.addAll(jsonFields(variable.text(), field)));
+                }
+            }
+        }
+        return values;
+    }
+
+    private static List<String> jsonFields(String json, String name) {
+        return Pattern.compile("\"" + name + "\":(?:\"([^\"]*)\"|([-\\w.]+))")
+                .matcher(json)
+                .results()
+                .map(field -> field.group(field.group(1) == null ? 2 : 1))
+                .toList();
+    }
+
+    private static List<String> identifiers(String expression) {
+        return IDENTIFIER.matcher(expression).results().map(MatchResult::group).toList();
+    }
+}

@@ -1,0 +1,75 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.InboxSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the audit trail by operation. Each message of a bulk operation has its own entry, written with its change. The
+ * start of an entry's detail links it to the operation's first entry, so the counts are exact even after a crash.
+ */
+record AuditTrail(InboxSession session) {
+    private static final int RECENT_ENTRIES = 10;
+    private static final String FIRST = "new bulk operation, ";
+    private static final String FURTHER = "bulk operation ";
+
+    /**
+     * Returns the start of the detail for an entry of a bulk operation.
+     *
+     * @param operation null for its first entry
+     */
+    static String mark(@Nullable Long operation) {
+        return operation == null ? FIRST : FURTHER + operation + ", ";
+    }
+
+    static boolean beginsBulk(AuditEntry entry) {
+        return entry.detail() != null && entry.detail().startsWith(FIRST);
+    }
+
+    List<AuditOperation> operations(long before, int limit) {
+        List<AuditEntry> firsts = session.actions().auditPageWithout(FURTHER + "%", before, limit);
+        List<ActionMapper.DetailCount> further = firsts.stream()
+                .filter(AuditTrail::beginsBulk)
+                .map(AuditEntry::id)
+                .min(Long::compare)
+                .map(oldest -> session.actions().auditDetails(FURTHER + "%", oldest))
+                .orElse(List.of());
+        List<AuditOperation> operations = new ArrayList<>();
+        for (AuditEntry first : firsts) {
+            String mark = mark(first.id());
+            long entries = 1;
+            Set<String> channels = new TreeSet<>(Set.of(first.channel()));
+            for (ActionMapper.DetailCount count : further) {
+                if (count.detail().startsWith(mark)) {
+                    entries += count.entries();
+                    channels.add(count.channel());
+                }
+            }
+            operations.add(new AuditOperation(first, entries, List.copyOf(channels)));
+        }
+        return operations;
+    }
+
+    List<AuditEntry> entriesOf(long operation, long before, int limit) {
+        return session.actions().auditPageOf(operation, mark(operation) + "%", before, limit);
+    }
+
+    Optional<AuditEntry> entry(long id) {
+        return session.actions().auditBy(ActionMapper.AuditColumn.ID_, List.of(id), 1).stream()
+                .findFirst();
+    }
+
+    /** Returns the id of the newest bulk operation that began with this message. */
+    Optional<Long> bulkBegunWith(long row) {
+        return session.actions().auditBy(ActionMapper.AuditColumn.INBOX_ID_, List.of(row), RECENT_ENTRIES).stream()
+                .filter(AuditTrail::beginsBulk)
+                .map(AuditEntry::id)
+                .findFirst();
+    }
+}

@@ -1,0 +1,176 @@
+package io.github.flowablepubsub.operations;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.operations.OperatorAction.Kind;
+import io.github.flowablepubsub.operations.RepairResult.Done;
+import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
+import io.github.flowablepubsub.store.InboxTransactions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a bulk retry or discard. It works page by page, so that memory use does not grow with the number of
+ * messages. A discard starts with the newest, because discarding an older message would release those that it holds back.
+ */
+final class BulkRepair {
+    private static final int PAGE = 100;
+    private static final int MAX_TRIES = 5;
+
+    /** How long to wait for a message that is being delivered. */
+    private static final Duration PATIENCE = Duration.ofMillis(200);
+
+    private final InboxTransactions transactions;
+    private final MessageRepair repair;
+    private final Kind kind;
+    private final InboxFilter filter;
+    private final String actor;
+    private final @Nullable String why;
+
+    private final List<RepairResult> examples = new ArrayList<>();
+    private int done;
+    private int others;
+    private @Nullable Long operation;
+
+    BulkRepair(
+            InboxTransactions transactions,
+            MessageRepair repair,
+            Kind kind,
+            InboxFilter filter,
+            String actor,
+            @Nullable String why) {
+        if (filter.channelKey() == null) {
+            throw new IllegalArgumentException("A bulk operation names a channel, or " + InboxFilter.ANY_CHANNEL
+                    + " for those of all channels; this one names none");
+        }
+        this.transactions = transactions;
+        this.repair = repair;
+        this.kind = kind;
+        this.filter = MessageQueries.unfinished(filter);
+        this.actor = actor;
+        this.why = why;
+    }
+
+    /** Changes up to {@code max} messages that match the filter, beginning beyond the row id {@code from}. */
+    InboxBulk all(long from, int max) {
+        if (max < 1) {
+            throw new IllegalArgumentException("At most " + max + " messages were asked for, allowed: 1 and more");
+        }
+        MessageQueries queries = new MessageQueries(transactions);
+        boolean newestFirst = kind == Kind.DISCARD;
+        List<InboxMessage> newest =
+                queries.page(filter, Long.MAX_VALUE, true, 1).messages();
+        long last = newest.isEmpty() ? 0 : newest.get(0).id();
+        int left = max;
+        Long cursor = from;
+        while (cursor != null && left > 0) {
+            InboxPage page = queries.page(filter, cursor, newestFirst, Math.min(left, PAGE));
+            cursor = page.next();
+            left -= page.messages().size();
+            for (InboxMessage message : page.messages()) {
+                if (message.id() > last && !newestFirst) { // stored after this call began
+                    return result(null);
+                }
+                count(change(message));
+            }
+        }
+        return result(cursor);
+    }
+
+    /**
+     * Changes those of the given messages that still match the filter.
+     *
+     * @param continued the operation that an earlier call began; null to begin one
+     */
+    InboxBulk selected(Collection<Long> ids, @Nullable Long continued) {
+        if (continued != null) {
+            checkOwn(continued);
+        }
+        operation = continued;
+        List<Long> ordered = ids.stream()
+                .distinct()
+                .sorted(kind == Kind.DISCARD ? Comparator.reverseOrder() : Comparator.naturalOrder())
+                .toList();
+        for (List<Long> page : Lists.partition(ordered, PAGE)) {
+            Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
+            for (long id : page) {
+                InboxMessage message = matching.get(id);
+                count(message == null ? notAsSeen(id) : change(message));
+            }
+        }
+        return result(null);
+    }
+
+    /** Refuses to add entries to another operation, in whose line of the audit trail they would be hidden. */
+    private void checkOwn(long continued) {
+        OperatorAction action = new OperatorAction(kind, actor, why);
+        boolean own = transactions
+                .call(session -> new AuditTrail(session).entry(continued))
+                .filter(first -> AuditTrail.beginsBulk(first)
+                        && first.action().equals(kind.name())
+                        && action.actor().equals(first.actor())
+                        && Objects.equals(action.why(), first.why()))
+                .isPresent();
+        if (!own) {
+            throw new IllegalArgumentException(
+                    "operation is " + continued
+                            + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
+        }
+    }
+
+    private List<InboxMessage> matching(List<Long> ids) {
+        return transactions.call(session -> session.operators().among(filter, ids));
+    }
+
+    private RepairResult notAsSeen(long id) {
+        InboxMessage now = transactions.call(session -> session.operators().message(id));
+        return new NotAsSeen(id, now == null ? null : now.state());
+    }
+
+    /**
+     * Changes one message, and tries again if it has changed but still matches the filter, as when it is no longer held
+     * back.
+     */
+    private RepairResult change(InboxMessage message) {
+        RepairResult result = change(message.seen());
+        for (int tries = 1; tries < MAX_TRIES && result instanceof NotAsSeen && filter.reason() == null; tries++) {
+            List<InboxMessage> now = matching(List.of(message.id()));
+            if (now.isEmpty()) {
+                return result;
+            }
+            result = change(now.get(0).seen());
+        }
+        return result;
+    }
+
+    private RepairResult change(Seen seen) {
+        OperatorAction action = new OperatorAction(kind, actor, why, AuditTrail.mark(operation));
+        return kind == Kind.DISCARD ? repair.discard(seen, action, PATIENCE) : repair.retry(seen, action, PATIENCE);
+    }
+
+    private void count(RepairResult result) {
+        if (result instanceof Done) {
+            done++;
+            if (operation == null) {
+                operation = transactions
+                        .call(session -> new AuditTrail(session).bulkBegunWith(result.id()))
+                        .orElse(null);
+            }
+        } else if (++others <= InboxBulk.MAX_EXAMPLES) {
+            examples.add(result);
+        }
+    }
+
+    private InboxBulk result(@Nullable Long next) {
+        return new InboxBulk(done, others, examples, next, operation);
+    }
+}
