@@ -2,103 +2,172 @@ package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.operations.Waits;
+import java.lang.management.ManagementFactory;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** The console's queries on a large database. Instances and rows are inserted by SQL; half of the instances are overdue. */
+/**
+ * The queries of each of the console's views on a large database, one after the other. The browser sends a view's
+ * requests side by side, so it waits no longer than this.
+ */
 final class ConsoleBench {
-    private static final String EXECUTIONS =
-            """
-        insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_)
-        select kind || g, 1, 'i' || g, case kind when 'e' then 'i' || g end, case kind when 'i' then 'Order ' || g end, d.ID_, now()
-        from ACT_RE_PROCDEF d, unnest(array['i', 'e']) kind,
-        """;
-    private static final String SUBSCRIPTIONS =
-            """
-        insert into ACT_RU_EVENT_SUBSCR (ID_, REV_, EVENT_TYPE_, EXECUTION_ID_, PROC_INST_ID_, ACTIVITY_ID_, CONFIGURATION_, CREATED_, PROC_DEF_ID_, SCOPE_TYPE_)
-        select gen_random_uuid(), 1, 'auftragAbgeschlossen', 'e' || g, 'i' || g, 'warten', ltrim(md5('auftragId=A-' || g || ';'), '0'),
-          now() - random() * interval '60 days', d.ID_, 'bpmn'
-        from ACT_RE_PROCDEF d,
-        """;
-    private static final String VARIABLES =
-            """
-        insert into ACT_RU_VARIABLE (ID_, REV_, TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_)
-        select 'v' || g, 1, 'string', 'auftragId', 'i' || g, 'i' || g, 'A-' || g from
-        """;
-    private static final String FINISHED =
-            """
-        insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, CORRELATION_KEY_, ORDER_KEY_, STATE_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, FINISHED_AT_, INSTANCE_ID_)
-        select 'rueckmeldungen', 'm' || g, '', 'A-' || g, 'A-' || g, 'DONE', '{}', now(), now(), now(), 'i' || g from
-        """;
+    private static final int PAGE = 50;
 
-    private ConsoleBench() {}
+    /** PostgreSQL switches to generic plans after ten runs. */
+    private static final int WARM_UP = 10;
+
+    private static final int RUNS = 3;
+
+    private final PubSubInboxService inbox;
+    private final Db db;
+    private final Report report;
+
+    ConsoleBench(PubSubInboxService inbox, Db db, String title) {
+        this.inbox = inbox;
+        this.db = db;
+        this.report = new Report(title, "view", "found", "ms", "CPU ms");
+    }
 
     static Report run(Postgres server) throws Exception {
         int instances = Settings.number("instances", 200_000);
         int rows = Settings.number("rows", 2_000_000);
         Db db = server.create();
-        PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
-                .setSubscriberEnabled(false)
-                .setChannelDefaults(Map.of("policy.expectWithin", "P30D")));
-        try (Node node = Node.start(db.pool(10), plugin)) {
-            node.deploy(Models.CHANNEL);
-            plugin.runtime().start(); // reads the channels
-            plugin.runtime().stop();
-            String series = db.series(1, instances);
-            db.sql(
-                    "set session_replication_role = replica",
-                    EXECUTIONS + series,
-                    SUBSCRIPTIONS + series,
-                    VARIABLES + series,
-                    FINISHED + db.series(1, rows),
-                    "vacuum analyze");
-
-            PubSubInboxService inbox = plugin.runtime().inbox();
-            Report report = new Report(
-                    instances + " waiting instances, " + rows + " finished rows; median once warm",
-                    "request",
-                    "found",
-                    "ms");
-            measure(report, "overview, its queries one after the other", () -> {
-                inbox.groups();
-                inbox.sends(10);
-                inbox.lastDay();
-                inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 50);
-                return inbox.overdue(10).total();
-            });
-            measure(report, "overview: overdue", () -> inbox.overdue(10).total());
-            measure(report, "overview: groups", () -> inbox.groups().groups().size());
-            measure(report, "overview: chart", () -> inbox.lastDay().size());
-            measure(report, "overview: list", () -> inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 50)
-                    .messages()
-                    .size());
-            measure(report, "longest-waiting", () -> inbox.waiting(100).total());
-            for (String text : List.of("A-4711", "A-", "Order 4711", "m4711", "i4711", "unknown")) {
-                measure(report, "search " + text, () -> {
-                    Timeline found = inbox.search(text);
-                    return (long) found.entries().size()
-                            + found.waiting().size()
-                            + found.suggestions().size();
-                });
-            }
-            return report;
+        // Parallel workers would escape the measurement of CPU time.
+        db.sql("alter database " + db.source().getDatabaseName() + " set max_parallel_workers_per_gather = 0");
+        try (Node node = start(db)) {
+            ConsoleData.fill(db, instances, rows);
+            String title = instances + " waiting instances, " + rows + " finished rows; median once warm";
+            return new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews();
         }
     }
 
-    /** Long enough for PostgreSQL to switch to generic plans. */
-    private static void measure(Report report, String name, LongSupplier request) {
-        long[] nanos = new long[15];
+    static Node start(Db db) {
+        PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
+                .setSubscriberEnabled(false)
+                .setChannelDefaults(Map.of("policy.expectWithin", "P30D")));
+        Node node = Node.start(db.pool(10), plugin).deploy(Models.CHANNEL);
+        plugin.runtime().start(); // reads the channels
+        plugin.runtime().stop();
+        return node;
+    }
+
+    Report measureViews() throws SQLException {
+        measure("overview", () -> {
+            inbox.groups();
+            inbox.sends(10);
+            inbox.lastDay();
+            inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 10);
+            return inbox.overdue(10).instanceCount();
+        });
+        measureWaits();
+        measureMessages();
+        measure("audit trail", () -> inbox.auditOperations(Long.MAX_VALUE, 100).size());
+        long bulk = db.number("select min(ID_) from FLW_PUBSUB_AUDIT where DETAIL_ like 'new bulk%'");
+        measure("audit trail of a bulk operation", () -> inbox.auditOf(bulk, Long.MAX_VALUE, 100)
+                .size());
+        for (String text :
+                List.of("A-4711", "a-4711", "a-", "order 4711", "m4711", ConsoleData.instanceId(db, 4711), "unknown")) {
+            measure("search " + text, () -> {
+                Timeline found = inbox.search(text);
+                return (long) found.entries().size()
+                        + found.waiting().size()
+                        + found.suggestions().size();
+            });
+        }
+        return report;
+    }
+
+    private void measureWaits() throws SQLException {
+        measure("waiting instances", () -> waits(Waits.Filter.ALL, null));
+        String second = inbox.waiting(PAGE).next();
+        measure("waiting instances, next page", () -> waits(Waits.Filter.ALL, second));
+        Waits.Filter filter = new Waits.Filter("auftrag", "warten", Models.EVENT_KEY, Duration.ofDays(7), true);
+        measure("waiting instances, filtered", () -> waits(filter, null));
+    }
+
+    private long waits(Waits.Filter filter, String after) {
+        inbox.waitGroups(new Waits.Filter(null, null, null, filter.olderThan(), filter.overdue()));
+        return inbox.waiting(filter, after, PAGE).instanceCount();
+    }
+
+    private void measureMessages() throws SQLException {
+        InboxFilter narrow = new InboxFilter(
+                List.of(MessageState.PARKED),
+                Models.CHANNEL,
+                "",
+                Reason.NO_MATCH,
+                Models.EVENT_KEY,
+                null,
+                null,
+                Duration.ofDays(1),
+                null);
+        measure("messages", () -> messages(InboxFilter.UNFINISHED));
+        measure("messages, filtered", () -> messages(narrow));
+        measure(
+                "messages, confirmation of a bulk operation",
+                () -> inbox.select(InboxFilter.UNFINISHED, true).ids().size());
+        InboxFilter none =
+                new InboxFilter(List.of(MessageState.DONE), null, null, null, "unknown", null, null, null, null);
+        measure(
+                "delivered messages, filter without a match",
+                () -> inbox.findNewest(none, Long.MAX_VALUE, PAGE).messages().size());
+        long typo = db.number("select ID_ from FLW_PUBSUB_INBOX where CORRELATION_KEY_ = '" + ConsoleData.TYPO + "'");
+        measure("message with suggestions", () -> {
+            inbox.get(typo);
+            inbox.explain(typo);
+            inbox.diagnose(typo);
+            inbox.timeline(typo);
+            return inbox.similar(typo).size();
+        });
+    }
+
+    private long messages(InboxFilter filter) {
+        inbox.findNewest(filter, Long.MAX_VALUE, PAGE);
+        return inbox.count(filter).stream().mapToLong(count -> count.messages()).sum();
+    }
+
+    private void measure(String view, LongSupplier requests) throws SQLException {
+        for (int i = 0; i < WARM_UP; i++) {
+            requests.getAsLong();
+        }
+        long[] nanos = new long[RUNS];
         long found = 0;
-        for (int i = 0; i < nanos.length; i++) {
+        List<ProcessHandle> backends = backends();
+        long cpu = cpuNanos(backends);
+        for (int i = 0; i < RUNS; i++) {
             long begin = System.nanoTime();
-            found = request.getAsLong();
+            found = requests.getAsLong();
             nanos[i] = System.nanoTime() - begin;
         }
-        long[] warm = Arrays.stream(nanos).skip(10).sorted().toArray();
-        report.row(name, found, warm[warm.length / 2] / 1_000_000);
+        cpu = cpuNanos(backends) - cpu;
+        Arrays.sort(nanos);
+        report.row(view, found, nanos[RUNS / 2] / 1_000_000, cpu / RUNS / 1_000_000);
+    }
+
+    private List<ProcessHandle> backends() throws SQLException {
+        String ids = db.text(
+                "select string_agg(pid::text, ',') from pg_stat_activity"
+                        + " where datname = current_database() and backend_type = 'client backend' and pid <> pg_backend_pid()");
+        return Arrays.stream(ids.split(",", -1))
+                .flatMap(id -> ProcessHandle.of(Long.parseLong(id)).stream())
+                .toList();
+    }
+
+    /** Returns the CPU time of this thread and of the database, which other load on the machine hardly changes. */
+    private static long cpuNanos(List<ProcessHandle> backends) {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()
+                + backends.stream()
+                        .flatMap(backend -> backend.info().totalCpuDuration().stream())
+                        .mapToLong(Duration::toNanos)
+                        .sum();
     }
 }

@@ -1,0 +1,79 @@
+package io.github.flowablepubsub.bench;
+
+import java.sql.SQLException;
+
+/**
+ * Fills a database for {@link ConsoleBench} by SQL. Half of the instances are overdue. The unfinished messages are older
+ * than all finished ones, and the newest audit entries belong to one large bulk operation.
+ */
+final class ConsoleData {
+
+    /** The key of a waiting message that is meant for the order A-4711. */
+    static final String TYPO = "A-47l1";
+
+    /** The id of instance {@code g}, in the form and random order of the engine's ids. */
+    private static final String INSTANCE = "md5('i' || g)::uuid::text";
+
+    private static final String TOKEN = "md5('e' || g)::uuid::text";
+
+    private static final String EXECUTIONS =
+            """
+            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_)
+            select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now()
+            from ACT_RE_PROCDEF d, unnest(array['i', 'e']) kind,
+            """
+                    .formatted(INSTANCE);
+    private static final String SUBSCRIPTIONS =
+            """
+            insert into ACT_RU_EVENT_SUBSCR (ID_, REV_, EVENT_TYPE_, EXECUTION_ID_, PROC_INST_ID_, ACTIVITY_ID_, CONFIGURATION_, CREATED_, PROC_DEF_ID_, SCOPE_TYPE_)
+            select gen_random_uuid(), 1, 'auftragAbgeschlossen', %s, %s, case when mod(g, 10) = 0 then 'rechnung' else 'warten' end,
+              ltrim(md5('auftragId=A-' || g || ';'), '0'), now() - random() * interval '60 days', d.ID_, 'bpmn'
+            from ACT_RE_PROCDEF d,
+            """
+                    .formatted(TOKEN, INSTANCE);
+    private static final String VARIABLES =
+            """
+            insert into ACT_RU_VARIABLE (ID_, REV_, TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_)
+            select 'v' || g, 1, 'string', 'auftragId', %1$s, %1$s, 'A-' || g from
+            """
+                    .formatted(INSTANCE);
+    private static final String UNFINISHED =
+            """
+            insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, REASON_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, EXPIRES_AT_)
+            select 'rueckmeldungen', 'u' || g, '', 'auftragAbgeschlossen', case g when 1 then '%s' else 'U-' || g end, 'U-' || g,
+              case mod(g, 2) when 0 then 'PARKED' else 'WAITING' end, 'NO_MATCH', '{}', now(), now() - interval '2 days', now() + interval '5 days' from
+            """
+                    .formatted(TYPO);
+    private static final String FINISHED =
+            """
+            insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, FINISHED_AT_, INSTANCE_ID_)
+            select 'rueckmeldungen', 'm' || g, '', 'auftragAbgeschlossen', 'A-' || g, 'A-' || g, 'DONE', '{}', now(), now(), now(), %s from
+            """
+                    .formatted(INSTANCE);
+    private static final String AUDIT =
+            """
+            insert into FLW_PUBSUB_AUDIT (ID_, ACTOR_, ACTION_, DETAIL_, CHANNEL_KEY_, MESSAGE_ID_, CORRELATION_KEY_)
+            select g, 'erika', 'RETRY', case when g < 1000 then '' when g = 1000 then 'new bulk operation, ' else 'bulk operation 1000, ' end || 'was PARKED NO_MATCH',
+              'rueckmeldungen', 'x' || g, 'X-' || g from
+            """;
+
+    private ConsoleData() {}
+
+    /** Adds one unfinished message for every ten instances, and one audit entry for every two. */
+    static void fill(Db db, int instances, int finished) throws SQLException {
+        String series = db.series(1, instances);
+        db.sql(
+                "set session_replication_role = replica",
+                EXECUTIONS + series,
+                SUBSCRIPTIONS + series,
+                VARIABLES + series,
+                UNFINISHED + db.series(1, instances / 10),
+                FINISHED + db.series(1, finished),
+                AUDIT + db.series(1, Math.max(1000, instances / 2)),
+                "vacuum analyze");
+    }
+
+    static String instanceId(Db db, int number) throws SQLException {
+        return db.text("select " + INSTANCE + " from " + db.series(number, number));
+    }
+}
