@@ -3,6 +3,7 @@
 type Content = Node | string | false | null | undefined | Content[];
 type Attributes = Record<string, string | number | boolean | null | undefined | ((event: Event) => unknown)>;
 type Filter = Record<string, string | undefined>;
+type Choice = { name: string; label: string; all: string; values: (string | undefined)[]; text?: (value: string) => string };
 type Question = { title: string; content: Content; button: HTMLButtonElement; needsReason?: boolean };
 
 type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; mayRetryJobs: boolean; csrf?: { header: string; token: string } };
@@ -26,6 +27,11 @@ type Message = ChannelKey & {
   state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string;
   publishedAt: string; receivedAt: string; nextAttempt?: string; waitingSince?: string; alarmedAt?: string; failedSince?: string;
 };
+type MessagePage = { messages: Message[]; next?: number };
+type Count = { event?: string; state: string; reason?: string; messages: number };
+type InboxSelection = { ids: number[]; counts: Count[]; complete: boolean };
+type BulkResult = { done: number; others: number; examples: { id: number }[]; operation?: number };
+type LastError = { summary: string; details?: string; detailsHidden: boolean };
 type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
 type Receiver = { instance?: string; businessKey?: string; activity?: string; since?: string };
 type MessageDetails = Message & MessageContent & {
@@ -33,19 +39,24 @@ type MessageDetails = Message & MessageContent & {
   candidates?: (Receiver & { receiver: string })[];
   cleared: boolean;
   original?: MessageContent;
+  lastError?: LastError;
 };
-type Preview = { problem?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
+type Preview = { problem?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
 
-type Wait = Receiver & { instance: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean };
-type Waits = { byChannel: Record<string, number>; instances: Wait[] };
+type Wait = Receiver & {
+  instance: string; correlationKey?: string; activityName?: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean;
+};
+type WaitGroup = { process: string; processName?: string; activity: string; activityName?: string; event: string; instances: number; overdue: number };
+type Waits = { instances: Wait[]; instanceCount: number; overdueCount: number; next?: string };
 type Send = {
   job: string; state: "PENDING" | "FAILING" | "DEAD_LETTERED"; channel: string; event: string;
   instance: string; businessKey?: string; activity: string; activityName?: string; since?: string; nextAttempt?: string; error?: string;
 };
 type Sends = { channels: { channel: string; pending: number; failing: number; deadLettered: number }[]; unsent: Send[] };
 
+type AuditOperation = { first: AuditEntry; entries: number; channels: string[] };
 type AuditEntry = ChannelKey & {
-  at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
+  id: number; at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
 };
 type Instance = {
   id: string; name: string; businessKey?: string; correlationKey?: string; caller?: string; started?: string; ended?: string;

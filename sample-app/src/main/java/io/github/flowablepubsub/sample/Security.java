@@ -29,8 +29,9 @@ class Security {
         return http.authorizeHttpRequests(requests -> requests.requestMatchers(
                                 path.matcher("/actuator/health/**"), path.matcher("/error"))
                         .permitAll()
+                        // The endpoint checks the roles itself, and explains a refusal.
                         .requestMatchers(inbox)
-                        .hasAnyRole(OPERATOR, READER)
+                        .authenticated()
                         .anyRequest()
                         .denyAll())
                 // The session remembers who logged in. Without it, each of the page's requests would hash the password.

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.sample.browser.Accessibility;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
@@ -294,8 +294,7 @@ class ConsoleTest {
         isAccessible();
         healthWarns("overdue instances of channel auftragRueckmeldungen");
         browser.click(By.linkText("Waiting instances"));
-        browser.textWith("Longest-waiting.*A-3001");
-        browser.picture("console-waiting", 400);
+        browser.textWith("By activity.*Longest-waiting.*A-3001");
     }
 
     @Test
@@ -347,7 +346,6 @@ class ConsoleTest {
                         .get(0)
                         .id());
         browser.textWith("It waits for a subscription.*Edit and retry");
-        browser.picture("console-waiting", 600);
         press("Edit and retry");
         browser.type(
                 By.name("payload"),
@@ -497,26 +495,7 @@ class ConsoleTest {
         assertThat(inbox().get(row).orElseThrow().state()).isEqualTo(MessageState.PARKED);
     }
 
-    /** As axe sees it, wide and narrow, light and dark. */
     private void isAccessible() throws IOException {
-        try (InputStream axe = Objects.requireNonNull(
-                getClass().getResourceAsStream("/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js"))) {
-            browser.run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
-        }
-        for (int width : List.of(375, 1280)) {
-            for (String scheme : List.of("dark", "light")) {
-                browser.look(width, scheme);
-                browser.run("window.found = null; axe.run().then(result => window.found ="
-                        + " result.violations.map(each => each.id + ': ' + each.nodes.map(node => node.html)).join())");
-                await().until(() -> browser.run("return window.found") != null);
-                assertThat(browser.run("return window.found"))
-                        .as("%s %s", width, scheme)
-                        .isEqualTo("");
-                assertThat(browser.run(
-                                "return document.documentElement.scrollWidth - document.documentElement.clientWidth"))
-                        .as("scrolls to the side")
-                        .isEqualTo(0L);
-            }
-        }
+        Accessibility.check(browser);
     }
 }

@@ -11,10 +11,20 @@ import org.jspecify.annotations.Nullable;
 record BulkResource(PubSubInboxService service, DiscardCursors cursors) {
     private static final int DEFAULT_MAX = 1000;
 
-    /** The cursor at which a bulk request continues, and the most messages that it processes. */
-    record Range(@Nullable Long after, @Nullable Long before, @Nullable Integer max) {}
+    /** The messages that a request processes: at most {@code max} from a cursor on, or those with the given ids. */
+    record Range(
+            @Nullable Long after,
+            @Nullable Long before,
+            @Nullable Integer max,
+            @Nullable String ids,
+            @Nullable Long operation) {}
 
     InboxBulk apply(String action, InboxFilter filter, Range range, String actor, String why) {
+        if (range.ids() != null) {
+            return applyToIds(action, filter, range, InboxParameters.ids(range.ids()), actor, why);
+        } else if (range.operation() != null) {
+            throw new IllegalArgumentException("operation continues a request with ids, and this one has none");
+        }
         if (range.before() != null && (action.equals("retry") || range.after() != null)) {
             throw new IllegalArgumentException("A retry goes on with after, a discard with before");
         }
@@ -27,6 +37,18 @@ record BulkResource(PubSubInboxService service, DiscardCursors cursors) {
                 cursors.returned(filter, bulk.next());
                 yield bulk;
             }
+            default -> throw InboxParameters.unknown(action, List.of("retry", "discard"));
+        };
+    }
+
+    private InboxBulk applyToIds(
+            String action, InboxFilter filter, Range range, List<Long> ids, String actor, String why) {
+        if (range.after() != null || range.before() != null || range.max() != null) {
+            throw new IllegalArgumentException("ids names the messages, so leave out after, before and max");
+        }
+        return switch (action) {
+            case "retry" -> service.retrySelected(filter, ids, range.operation(), actor, why);
+            case "discard" -> service.discardSelected(filter, ids, range.operation(), actor, why);
             default -> throw InboxParameters.unknown(action, List.of("retry", "discard"));
         };
     }

@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import com.google.common.html.HtmlEscapers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -25,7 +27,7 @@ final class InboxConsole {
 
     /** Returns the console's file with the given name; null if there is none. */
     static @Nullable WebEndpointResponse<Object> file(String name) {
-        if (name.equals("console")) {
+        if (isPage(name)) {
             return read("console.html", "text/html", "");
         } else if (name.equals("bpmn-visualization.js")) {
             return read(LIBRARY, "text/javascript", LIBRARY_EXPORT);
@@ -37,14 +39,29 @@ final class InboxConsole {
         return null;
     }
 
+    /** Returns whether a request's path names the page that a browser opens. */
+    static boolean isPage(@Nullable Object name) {
+        return "console".equals(name);
+    }
+
+    /** Returns the page for a user who may not see the console. It needs no other file, as those are refused too. */
+    static WebEndpointResponse<Object> forbidden(String why) {
+        String page = Objects.requireNonNull(text("forbidden.html"))
+                .replace("{why}", HtmlEscapers.htmlEscaper().escape(why));
+        return new WebEndpointResponse<>(page, Responses.FORBIDDEN, MimeType.valueOf("text/html;charset=UTF-8"));
+    }
+
     private static @Nullable WebEndpointResponse<Object> read(String name, String type, String suffix) {
+        String text = text(name);
+        return text == null
+                ? null
+                : new WebEndpointResponse<>(text + suffix, MimeType.valueOf(type + ";charset=UTF-8"));
+    }
+
+    private static @Nullable String text(String name) {
         String resource = "/io/github/flowablepubsub/starter/console/" + name;
         try (InputStream file = InboxConsole.class.getResourceAsStream(resource)) {
-            if (file == null) {
-                return null;
-            }
-            String text = new String(file.readAllBytes(), StandardCharsets.UTF_8) + suffix;
-            return new WebEndpointResponse<>(text, MimeType.valueOf(type + ";charset=UTF-8"));
+            return file == null ? null : new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

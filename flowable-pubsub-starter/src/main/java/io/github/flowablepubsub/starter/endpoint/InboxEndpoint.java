@@ -4,11 +4,13 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.operations.InboxPage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
+import io.github.flowablepubsub.operations.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,8 @@ public class InboxEndpoint {
     private final BulkResource bulk;
     private final ChannelResource channels;
     private final InstanceResource orders;
+    private final WaitResource waits;
+    private final AuditResource audit;
     private final SessionResource session;
 
     /**
@@ -64,6 +68,8 @@ public class InboxEndpoint {
         this.bulk = new BulkResource(service, new DiscardCursors());
         this.channels = new ChannelResource(service, plugin);
         this.orders = new InstanceResource(service, showPayload);
+        this.waits = new WaitResource(service);
+        this.audit = new AuditResource(service);
         this.session = new SessionResource(access, showPayload);
     }
 
@@ -146,10 +152,13 @@ public class InboxEndpoint {
     }
 
     /**
-     * Returns a timeline, waiting instances, a diagram, unsent events or the audit trail.
+     * Returns a timeline, counts or ids of messages, waiting instances, a diagram, unsent events or the audit trail. The
+     * parameters from {@code state} on are the filters of messages and of waiting instances.
      *
      * @param q the search text, or the id of the row or instance
      * @param before {@code next} of the audit trail's previous page
+     * @param after {@code next} of the previous page of waiting instances
+     * @param operation limits the audit trail to one bulk operation
      */
     @ReadOperation
     public WebEndpointResponse<Object> readItem(
@@ -157,31 +166,58 @@ public class InboxEndpoint {
             @Selector String view,
             @Nullable String q,
             @Nullable Long before,
-            @Nullable Integer limit) {
+            @Nullable Integer limit,
+            @Nullable String after,
+            @Nullable Long operation,
+            @Nullable Boolean newest,
+            @Nullable String state,
+            @Nullable String channel,
+            @Nullable String channelTenant,
+            @Nullable String reason,
+            @Nullable String event,
+            @Nullable String correlationKey,
+            @Nullable String messageId,
+            @Nullable Duration olderThan,
+            @Nullable String errorText,
+            @Nullable String process,
+            @Nullable String activity) {
         int most = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
+        InboxFilter filter = parameters.filter(
+                state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
+        var waitFilter = new Waits.Filter(process, activity, event, olderThan, view.startsWith("overdue"));
         String route = resource + "/" + view;
         return Responses.ok(
                 switch (route) {
                     case "orders/search" -> orders.shown(service.search(given(q)));
                     case "messages/timeline" -> orders.shown(service.timeline(InboxParameters.id(given(q))));
-                    case "instances/waiting" -> service.waiting(most);
-                    case "instances/overdue" -> service.overdue(most);
+                    case "messages/counts" -> new InboxViews.Counts(service.count(filter), InboxGroups.LIMIT);
+                    case "messages/selection" -> service.select(filter, Boolean.TRUE.equals(newest));
+                    case "messages/similar" -> waits.similar(InboxParameters.id(given(q)));
+                    case "instances/waiting", "instances/overdue" -> service.waiting(waitFilter, after, most);
+                    case "instances/waiting-groups", "instances/overdue-groups" -> waits.groups(waitFilter);
                     case "instances/diagram" -> orders.diagram(given(q));
                     case "instances/progress" -> orders.progress(given(q));
                     case "sends/unsent" -> service.sends(most);
-                    case "audit/entries" -> orders.audit(before, most);
+                    case "audit/entries" -> audit.entries(operation, before, most);
+                    case "audit/operations" -> audit.operations(before, most);
                     default ->
                         throw InboxParameters.unknown(
                                 route,
                                 List.of(
                                         "orders/search",
                                         "messages/timeline",
+                                        "messages/counts",
+                                        "messages/selection",
+                                        "messages/similar",
                                         "instances/waiting",
                                         "instances/overdue",
+                                        "instances/waiting-groups",
+                                        "instances/overdue-groups",
                                         "instances/diagram",
                                         "instances/progress",
                                         "sends/unsent",
-                                        "audit/entries"));
+                                        "audit/entries",
+                                        "audit/operations"));
                 });
     }
 
@@ -248,6 +284,8 @@ public class InboxEndpoint {
      * @param after {@code next} of the previous response, to continue a retry
      * @param before {@code next} of the previous response, to continue a discard
      * @param max the most messages to process; default 1000
+     * @param ids row ids, separated by commas: only these are changed, provided that they match the filter
+     * @param operation of the previous response, to continue its line of the audit trail with further ids
      * @param why the reason; required for a discard
      * @param actor the operator's name; used only without a login
      */
@@ -267,12 +305,18 @@ public class InboxEndpoint {
             @Nullable Long after,
             @Nullable Long before,
             @Nullable Integer max,
+            @Nullable String ids,
+            @Nullable Long operation,
             @Nullable String why,
             @Nullable String actor) {
         InboxFilter filter = parameters.filter(
                 state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
         return Responses.fields(InboxViews.bulk(bulk.apply(
-                action, filter, new BulkResource.Range(after, before, max), actor(login, actor), given(why))));
+                action,
+                filter,
+                new BulkResource.Range(after, before, max, ids, operation),
+                actor(login, actor),
+                given(why))));
     }
 
     /**

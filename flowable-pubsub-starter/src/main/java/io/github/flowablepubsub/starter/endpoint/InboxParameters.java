@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import com.google.common.primitives.Longs;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -83,6 +84,16 @@ record InboxParameters(boolean showPayload) {
         } catch (NumberFormatException e) {
             throw unknown(text, List.of("groups", "the id of a row"));
         }
+    }
+
+    static List<Long> ids(String text) {
+        List<Long> ids = Arrays.stream(text.split(",", -1))
+                .map(id -> Longs.tryParse(id.strip()))
+                .toList();
+        if (ids.contains(null) || ids.size() > MAX_MANY) {
+            throw new IllegalArgumentException("ids must be 1 to " + MAX_MANY + " row ids, separated by commas");
+        }
+        return ids;
     }
 
     /** Returns the version of the row that the client saw, taking any value that it left out from the current row. */

@@ -32,6 +32,13 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
         return principal == null || principal.getClass().getSimpleName().startsWith("Anonymous");
     }
 
+    private static String withoutRole(SecurityContext login) {
+        String who = isNobody(login.getPrincipal())
+                ? "You are not logged in."
+                : "You are logged in as " + SessionResource.user(login) + ", but have no role for this console.";
+        return who + " Ask your administrator for a read or write role, then log in again.";
+    }
+
     @Override
     public OperationInvoker apply(
             EndpointId endpoint,
@@ -48,14 +55,16 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
         return context -> {
             SecurityContext login =
                     Objects.requireNonNullElse(context.resolveArgument(SecurityContext.class), SecurityContext.NONE);
+            boolean isPage = type == OperationType.READ
+                    && InboxConsole.isPage(context.getArguments().get("what"));
             if (requireLogin && isNobody(login.getPrincipal())) {
                 String why =
                         "Nobody is logged in. Protect the actuator with Spring Security, or let everybody who reaches this"
                                 + " address change messages: flowable.pubsub.admin.require-login=false";
-                return Responses.problem(Responses.FORBIDDEN, why);
+                return isPage ? InboxConsole.forbidden(why + ".") : Responses.problem(Responses.FORBIDDEN, why);
             }
             if (!access.mayRead(login)) {
-                return InboxAccess.needs("read-roles");
+                return isPage ? InboxConsole.forbidden(withoutRole(login)) : InboxAccess.needs("read-roles");
             }
             if (type != OperationType.READ && !access.mayWrite(login)) {
                 return InboxAccess.needs("write-roles");

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -68,7 +69,16 @@ record InboxViews(boolean showPayload) {
 
     record Result(long id, String result, @Nullable MessageState state, @Nullable String why) {}
 
-    record Bulk(int done, int others, List<Result> examples, boolean stalled, @Nullable Long next) {}
+    record Bulk(
+            int done,
+            int others,
+            List<Result> examples,
+            boolean stalled,
+            @Nullable Long next,
+            @Nullable Long operation) {}
+
+    /** The counts of a filter's messages, each state's up to the limit. */
+    record Counts(List<InboxCount> counts, int limit) {}
 
     /**
      * Builds the response for a page. Its {@code nextPage} repeats the request's parameters with the new {@code after}.
@@ -160,7 +170,8 @@ record InboxViews(boolean showPayload) {
                 bulk.others(),
                 bulk.examples().stream().map(InboxViews::view).toList(),
                 bulk.stalled(),
-                bulk.next());
+                bulk.next(),
+                bulk.operation());
     }
 
     private static Result view(RepairResult result) {

@@ -1,18 +1,15 @@
 package io.github.flowablepubsub.starter.endpoint;
 
-import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
-import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Serves the endpoint's timelines, diagrams, audit trail, and retries of sends and jobs.
+ * Serves the endpoint's timelines, diagrams, and retries of sends and jobs.
  *
  * @param showPayload whether errors that may quote bodies are shown
  */
@@ -21,8 +18,6 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
     record DiagramResponse(@Nullable Diagram diagram) {}
 
     record ProgressResponse(@Nullable Progress progress) {}
-
-    record AuditPage(List<AuditEntry> entries, @Nullable Long next) {}
 
     DiagramResponse diagram(String instance) {
         return new DiagramResponse(service.diagram(instance).orElse(null));
@@ -63,12 +58,6 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 job.nextAttempt(),
                 job.exception(),
                 error);
-    }
-
-    AuditPage audit(@Nullable Long before, int limit) {
-        List<AuditEntry> entries = service.audit(Objects.requireNonNullElse(before, Long.MAX_VALUE), limit);
-        return new AuditPage(
-                entries, entries.size() < limit ? null : entries.get(limit - 1).id());
     }
 
     WebEndpointResponse<Object> retrySend(String job, String actor, @Nullable String why) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -25,7 +26,15 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             @Nullable Diagnosis diagnosis,
             @Nullable List<Candidate> candidates,
             boolean cleared,
-            @Nullable Content original) {}
+            @Nullable Content original,
+            @Nullable LastError lastError) {}
+
+    /**
+     * A message's error in its two parts.
+     *
+     * @param details may quote the body; null if there are none, or they are hidden
+     */
+    record LastError(String summary, @Nullable String details, boolean detailsHidden) {}
 
     record Candidate(
             @Nullable String receiver,
@@ -87,8 +96,22 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             original = service.original(id).map(Content::of).orElse(null);
         }
         view.putAll(Responses.fields(new Details(
-                service.explain(id), service.diagnose(id).orElse(null), candidates, message.cleared(), original)));
+                service.explain(id),
+                service.diagnose(id).orElse(null),
+                candidates,
+                message.cleared(),
+                original,
+                lastError(message))));
         return new WebEndpointResponse<>(view);
+    }
+
+    private @Nullable LastError lastError(InboxMessage message) {
+        if (message.error() == null) {
+            return null;
+        }
+        ErrorText error = ErrorText.parse(message.reason(), message.error());
+        boolean hidden = !views.showPayload() && !error.details().isEmpty();
+        return new LastError(error.summary(), hidden ? null : InboxViews.text(error.details()), hidden);
     }
 
     WebEndpointResponse<Object> preview(long id, Edit edit) {

@@ -1,6 +1,9 @@
 /** The audit trail. */
 import { get, query } from "./api.js";
-import { el, fill, orderLink, table, time } from "./page.js";
+import { address, showPages } from "./filter.js";
+import { count, el, fill, orderLink, table, time } from "./page.js";
+
+const PATH = "/audit";
 
 /** @type {Record<string, string>} */
 const ACTIONS = {
@@ -15,25 +18,58 @@ const ACTIONS = {
   RETRY_JOB: "retried the job",
 };
 
-/** @param {AuditEntry} entry */
-export function showAction({ actor = "An unknown user", action, why, detail }) {
-  return [el("b", {}, actor), " ", ACTIONS[action] ?? action, why && `: ${why}`, detail && el("span", { class: "quiet" }, ` (${detail})`)];
+/** @type {Record<string, string>} */
+const BULK_ACTIONS = { RETRY: "retried", DISCARD: "discarded" };
+
+/**
+ * The stored detail of an entry, with its states and its link to a bulk operation in words.
+ * @param {string} detail
+ */
+function detailText(detail) {
+  return detail
+    .replace(/^(new )?bulk operation( \d+)?, /, "in a bulk operation, ")
+    .replace(/\b(was|scope) (OPEN|WAITING|PARKED|FAILING|DEAD_LETTERED|DELIVERY|CONSUMPTION)\b( (?=[A-Z]))?/, (_, verb, state, reason) =>
+      `${verb} ${state.toLowerCase().replace("_", "-")}${reason ? " as " : ""}`,
+    );
 }
 
 /** @param {AuditEntry} entry */
-function showRow(entry) {
+export function showAction({ actor = "An unknown user", action, why, detail }) {
+  return [el("b", {}, actor), " ", ACTIONS[action] ?? action, why && `: ${why}`, detail && el("span", { class: "quiet" }, ` (${detailText(detail)})`)];
+}
+
+/** @param {AuditEntry} entry */
+function showEntry(entry) {
   const subject = entry.messageId ?? entry.instance;
   return [time(entry.at), showAction(entry), subject && orderLink(subject, entry.correlationKey), entry.channel];
 }
 
+/** @param {AuditOperation} operation */
+function showOperation({ first, entries, channels }) {
+  if (entries === 1) {
+    return showEntry(first);
+  }
+  return [
+    time(first.at),
+    [el("b", {}, first.actor), ` ${BULK_ACTIONS[first.action]} ${count(entries, "message")}`, first.why && `: ${first.why}`],
+    el("a", { href: address(PATH, { operation: first.id }) }, "Show messages"),
+    channels.join(", "),
+  ];
+}
+
 /**
+ * Lists the operations, or the entries of one bulk operation.
  * @param {HTMLElement} view
- * @param {string} [before]
+ * @param {Filter} parameters
  */
-export function auditView(view, before) {
-  return fill(view, get("/audit/entries" + query({ before })), ({ entries, next }) => [
-    el("h2", {}, "Audit trail"),
-    entries.length === 0 ? el("p", {}, "No entries.") : table("Audit trail", ["Time", "Action", "Subject", "Channel"], entries.map(showRow)),
-    next && el("p", { class: "pages" }, el("a", { href: "#/audit" + query({ before: next }) }, "Older")),
-  ]);
+export function auditView(view, { operation, before, after = before }) {
+  const page = get((operation ? "/audit/entries" : "/audit/operations") + query({ operation, before: after }));
+  return fill(view, page, ({ entries, operations, next }) => {
+    const rows = operation ? entries.map(showEntry) : operations.map(showOperation);
+    return [
+      el("h2", {}, operation ? "Messages of a bulk operation" : "Audit trail"),
+      rows.length === 0 ? el("p", {}, "No entries.") : table("Audit trail", ["Time", "Action", "Subject", "Channel"], rows),
+      showPages(PATH, { operation }, { after, next }, ["Newest", "Older"]),
+    ];
+  });
 }

@@ -2,13 +2,13 @@
 import { get, loadSession, query, session } from "./api.js";
 import { auditView } from "./audit.js";
 import { showNotices } from "./channels.js";
+import { messagesView } from "./list.js";
 import { messageView } from "./message.js";
 import { searchView } from "./order.js";
 import { overviewView } from "./overview.js";
 import { byId, fill, section, submitted } from "./page.js";
 import { waitingView } from "./waiting.js";
 
-const FILTERS = ["state", "channel", "channelTenant", "reason", "correlationKey", "after"];
 const main = byId("main");
 
 if (window.top !== window.self) {
@@ -33,11 +33,14 @@ async function show() {
     case "/search":
       return searchView(view, parameters.q);
     case "/waiting":
-      return waitingView(view);
+      return waitingView(view, parameters);
     case "/audit":
-      return auditView(view, parameters.before);
+      return auditView(view, parameters);
+    case "/messages":
+      return messagesView(view, parameters);
     default:
-      return overviewView(view, Object.fromEntries(FILTERS.map((name) => [name, parameters[name]])));
+      // Bookmarks of earlier releases have the message filter on the overview's address.
+      return search ? messagesView(view, parameters) : overviewView(view);
   }
 }
 
@@ -49,16 +52,13 @@ byId("search").addEventListener("submit", (event) => {
   location.hash = address;
 });
 addEventListener("inboxchange", show);
-addEventListener("hashchange", async () => {
+addEventListener("hashchange", () => {
   // A running bulk operation keeps its Stop button.
   if (!byId("news").querySelector("progress")) {
     byId("news").replaceChildren();
   }
   main.focus({ preventScroll: true });
   scrollTo(0, 0);
-  await show();
-  if (location.hash.startsWith("#?")) {
-    main.querySelector(".list")?.scrollIntoView();
-  }
+  show();
 });
 show();

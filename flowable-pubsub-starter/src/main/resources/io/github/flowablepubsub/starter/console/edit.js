@@ -18,9 +18,9 @@ export function editMessage({ id, payload, payloadIsBase64, attributes, nextAtte
   const preview = () => {
     const previewed = version;
     const edited = { payload: bodyField.value, payloadIsBase64, attributes: attributesField.value };
-    return fill(result, post(`/messages/${id}/preview`, edited), (/** @type {Preview} */ { problem, events }) => {
+    return fill(result, post(`/messages/${id}/preview`, edited), (/** @type {Preview} */ { problem, correlationKey, events }) => {
       button.disabled = problem !== undefined || previewed !== version;
-      return [problem && el("p", { class: "trouble" }, problem), events.map(showEvent)];
+      return [problem && el("p", { class: "trouble" }, problem), events.map((event) => showEvent(event, correlationKey))];
     });
   };
   invalidate();
@@ -44,15 +44,18 @@ function editResult(state) {
     : "The message was edited and retried.";
 }
 
-/** @param {Preview["events"][number]} event */
-function showEvent({ key, fields, receivers }) {
+/**
+ * @param {Preview["events"][number]} event
+ * @param {string} [correlationKey]
+ */
+function showEvent({ key, fields, receivers }, correlationKey) {
   return [
     el("p", {}, "Event ", el("b", {}, key)),
     el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value)))),
     receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
-    receivers.map(({ instance, businessKey = instance, activity, definition }) =>
+    receivers.map(({ instance, businessKey = correlationKey ?? instance, activity, definition }) =>
       el("p", {}, instance ? `Matches ${businessKey} at ${activity ?? definition}` : `Matches the start of ${definition}`),
     ),
-    receivers.length > 1 && el("p", { class: "quiet" }, "With several matches, policy.cardinality decides whether the message is ambiguous."),
+    receivers.length > 1 && el("p", { class: "quiet" }, "Unless the channel allows several receivers, the message will be parked as ambiguous."),
   ];
 }

@@ -1,12 +1,8 @@
 /** Unfinished messages by channel, state and reason, with bulk operations. */
-import { confirmChange, mainButton, report } from "./actions.js";
-import { post, query, session } from "./api.js";
-import { ago, badge, byId, count, el, errorText, time, word } from "./page.js";
-
-const BULK = {
-  retry: ["Retry", "Each is retried with a new time to live.", "retried"],
-  discard: ["Discard", "No process will receive them.", "discarded"],
-};
+import { session } from "./api.js";
+import { changeMatching } from "./bulk.js";
+import { address } from "./filter.js";
+import { ago, badge, count, el, time, word } from "./page.js";
 
 /** @param {Groups} response */
 export function showGroups({ groups }) {
@@ -27,7 +23,7 @@ function showGroup(group) {
   return el(
     "li",
     { class: state },
-    el("a", { href: "#" + query(filter), class: "number", "aria-label": `${count(group.messages, "message")}: ${name}` }, count(group.messages)),
+    el("a", { href: address("/messages", filter), class: "number", "aria-label": `${count(group.messages, "message")}: ${name}` }, count(group.messages)),
     el(
       "div",
       {},
@@ -39,56 +35,9 @@ function showGroup(group) {
         el(
           "p",
           { class: "actions" },
-          el("button", { click: () => changeGroup("retry", group, filter), "aria-label": `Retry all: ${name}` }, "Retry all"),
-          el("button", { click: () => changeGroup("discard", group, filter), "aria-label": `Discard all: ${name}` }, "Discard all"),
+          el("button", { click: () => changeMatching("retry", filter), "aria-label": `Retry all: ${name}` }, "Retry all"),
+          el("button", { click: () => changeMatching("discard", filter), "aria-label": `Discard all: ${name}` }, "Discard all"),
         ),
     ),
-  );
-}
-
-/**
- * Works in steps that can be stopped, and never on more messages than were counted. A discard begins with the newest.
- * @param {"retry" | "discard"} action
- * @param {Group} group
- * @param {Filter} filter
- */
-async function changeGroup(action, group, filter) {
-  const STEP = 250;
-  const all = group.messages;
-  const [name, text, done] = BULK[action];
-  const what = `${count(all, "message")} of channel ${group.channel}, ${word(group.state).toLowerCase()} as ${group.reason}`;
-  const given = await confirmChange({ title: `${name} ${what}?`, content: text, button: mainButton(`${name} ${count(all)}`), needsReason: action === "discard" });
-  if (!given) {
-    return;
-  }
-  const sum = { done: 0, others: 0, examples: /** @type {{id: number}[]} */ ([]) };
-  let stopped = false;
-  const bar = el("progress", { max: all, value: 0, "aria-label": `${name} ${what}` });
-  const far = el("span", { "aria-live": "off" });
-  byId("news").replaceChildren(el("div", {}, el("p", {}, bar, " ", far), el("button", { click: () => (stopped = true) }, "Stop")));
-  let trouble = "";
-  try {
-    const side = action === "discard" ? "before" : "after";
-    let from = action === "discard" ? group.newest + 1 : 0;
-    for (let left = all; from !== undefined && left > 0 && !stopped; left = all - sum.done - sum.others) {
-      far.textContent = `${count(sum.done)} of ${count(all)} ${done}`;
-      const answer = await post("/" + action, { ...given, ...filter, [side]: from, max: Math.min(STEP, left) });
-      sum.done += answer.done;
-      sum.others += answer.others;
-      sum.examples.push(...answer.examples);
-      from = answer.next;
-      bar.value = sum.done + sum.others;
-    }
-  } catch (error) {
-    trouble = ` Then it failed: ${errorText(error)}`;
-  }
-  report(
-    `${count(sum.done, "message")} ${sum.done === 1 ? "was" : "were"} ${done}.`,
-    sum.others > 0 && [
-      ` ${count(sum.others)} had changed meanwhile or could not be changed, and ${sum.others === 1 ? "is" : "are"} as before: `,
-      sum.examples.slice(0, 5).map(({ id }) => [el("a", { href: "#/" + id }, `row ${id}`), " "]),
-    ],
-    stopped && " Stopped; the others are as before.",
-    trouble,
   );
 }

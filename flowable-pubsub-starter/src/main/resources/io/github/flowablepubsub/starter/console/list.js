@@ -1,73 +1,124 @@
-/** The filtered list of messages. */
-import { get, query } from "./api.js";
-import { badge, el, submitted, table, time, word } from "./page.js";
+/** Lists of messages: the newest on the overview, and the view in which they are filtered, selected and changed. */
+import { get, query, session } from "./api.js";
+import { changeMatching, changeSelected } from "./bulk.js";
+import { AGE, pick, showFilter, showPages } from "./filter.js";
+import { ago, badge, count, el, fill, table, time, word } from "./page.js";
 
+const PATH = "/messages";
 const PAGE = 50;
-const STATES = ["PARKED", "WAITING", "OPEN", "DONE", "DISCARDED"];
+const NEWEST = 10;
+const UNFINISHED = ["PARKED", "WAITING", "OPEN"];
+const STATES = [...UNFINISHED, "DONE", "DISCARDED"];
+const CRITERIA = ["state", "reason", "event", "channel", "channelTenant", "correlationKey", "olderThan"];
+const COLUMNS = ["Key", "State", "Event", "Channel", "Received"];
 
-/**
- * Newest first. A key's messages are listed in every state.
- * @param {Filter} filter
- */
-export function loadMessages(filter) {
-  const state = filter.state ?? (filter.correlationKey && STATES.join());
-  return get(query({ ...filter, state, newest: true, limit: PAGE }));
+/** @param {HTMLElement} target */
+export function loadNewest(target) {
+  return fill(target, get(query({ newest: true, limit: NEWEST })), (/** @type {MessagePage} */ { messages }) => [
+    messages.length > 0 && [el("h3", {}, "Newest unfinished messages"), table("Messages", COLUMNS, messages.map((message) => showRow(message)))],
+    el("p", { class: "pages" }, el("a", { href: "#" + PATH }, "Filter and select messages")),
+  ]);
 }
 
 /**
- * @param {{messages: Message[], next?: number}} page
- * @param {Filter} filter
- * @param {Channel[]} channels
+ * @param {HTMLElement} view
+ * @param {Filter} parameters
  */
-export function showList({ messages, next }, filter, channels) {
-  const { after, ...first } = filter;
-  const rows = messages.map(({ id, correlationKey = "no key", state, reason, event = "unknown", channel, receivedAt }) => [
-    el("a", { href: "#/" + id, "aria-label": `Message ${correlationKey}` }, correlationKey),
-    badge(state, reason),
-    event,
-    channel,
-    time(receivedAt),
-  ]);
+export function messagesView(view, parameters) {
+  const filter = pick(parameters, CRITERIA);
+  // A key's messages are listed in every state.
+  const state = filter.state ?? (filter.correlationKey && STATES.join());
+  const states = state?.split(",") ?? UNFINISHED;
+  const page = get(query({ ...filter, state, after: parameters.after, newest: true, limit: PAGE }));
+  // The counts ignore event and reason, so that they also supply the choices for those.
+  const counts = states.some((each) => UNFINISHED.includes(each)) ? get("/messages/counts" + query({ ...filter, event: undefined, reason: undefined })) : { counts: [] };
+  return fill(view, Promise.all([page, counts, get("/channels")]), ([{ messages, next }, counted, { channels }]) => {
+    const { total, capped } = countMatching(counted, filter);
+    const onlyUnfinished = states.every((each) => UNFINISHED.includes(each));
+    return [
+      el("h2", {}, onlyUnfinished ? (capped ? "At least " : "") + count(total, "message") : "Messages"),
+      showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels), { channelTenant: "Channel tenant", correlationKey: "Key" }),
+      messages.length === 0 ? el("p", {}, "No message matches.") : showMessages(messages, filter, total),
+      showPages(PATH, filter, { after: parameters.after, next }, ["Newest", "Older"]),
+    ];
+  });
+}
+
+/**
+ * @param {{counts: Count[], limit: number}} response
+ * @param {Filter} filter
+ */
+function countMatching({ counts, limit }, { event, reason }) {
+  /** @param {Count[]} some */
+  const sum = (some) => some.reduce((total, each) => total + each.messages, 0);
+  return {
+    total: sum(counts.filter((each) => (!event || each.event === event) && (!reason || each.reason === reason))),
+    capped: UNFINISHED.some((state) => sum(counts.filter((each) => each.state === state)) >= limit),
+  };
+}
+
+/**
+ * @param {Filter} filter
+ * @param {{event?: string, reason?: string}[]} seen
+ * @param {Channel[]} channels
+ * @returns {Choice[]}
+ */
+function choices(filter, seen, channels) {
   return [
-    el("h3", {}, "Messages"),
-    showFilter(filter, channels),
-    rows.length === 0 ? el("p", {}, "No message matches.") : table("Messages", ["Key", "State", "Event", "Channel", "Received"], rows),
-    el(
-      "p",
-      { class: "pages" },
-      after && el("a", { href: "#" + query(first) }, "Newest"),
-      next !== undefined && el("a", { href: "#" + query({ ...filter, after: next }) }, "Older"),
-    ),
+    { name: "state", label: "State", all: filter.correlationKey ? "All" : "Unfinished", values: STATES, text: (state) => state.split(",").map(word).join(", ") },
+    { name: "reason", label: "Reason", all: "All", values: seen.map(({ reason }) => reason).toSorted() },
+    { name: "event", label: "Event", all: "All", values: seen.map(({ event }) => event).toSorted() },
+    { name: "channel", label: "Channel", all: "All", values: channels.map(({ channel }) => channel).toSorted() },
+    AGE,
   ];
 }
 
 /**
- * @param {Filter} filter
- * @param {Channel[]} channels
+ * @param {Message} message
+ * @param {Content} [box]
  */
-function showFilter(filter, channels) {
-  /** @type {(name: string, label: string, options: string[][]) => HTMLElement} */
-  const choice = (name, label, options) =>
-    el(
-      "label",
-      {},
-      label,
-      el("select", { name }, options.map(([value, text]) => el("option", { value, selected: value === (filter[name] ?? "") }, text))),
-    );
-  const names = new Set([...channels.map((channel) => channel.channel), filter.channel ?? ""].filter(Boolean));
-  const states = STATES.map((state) => [state, word(state)]);
-  /** @param {Event} event */
-  const submit = (event) => {
-    const wanted = Object.entries(submitted(event)).filter(([, value]) => value !== "");
-    location.hash = query(Object.fromEntries(wanted));
-  };
-  return el(
-    "form",
-    { submit, class: "filter", "aria-label": "Filter" },
-    choice("state", "State", [["", "Unfinished"], ...states]),
-    choice("channel", "Channel", [["", "All"], ...[...names].map((name) => [name, name])]),
-    filter.correlationKey && el("label", {}, "Key", el("input", { name: "correlationKey", value: filter.correlationKey, size: 12, autocomplete: "off" })),
-    filter.reason && el("label", {}, "Reason", el("input", { name: "reason", value: filter.reason, size: 16 })),
-    el("button", {}, "Show"),
-  );
+function showRow({ id, correlationKey = "no key", state, reason, event = "unknown", channel, receivedAt }, box) {
+  const link = el("a", { href: "#/" + id, "aria-label": `Message ${correlationKey}` }, correlationKey);
+  return [[box, link], badge(state, reason), event, channel, [time(receivedAt), ", ", el("span", { class: "quiet whole" }, ago(receivedAt))]];
+}
+
+/**
+ * @param {Message[]} messages
+ * @param {Filter} filter
+ * @param {number} total the unfinished messages of all pages
+ */
+function showMessages(messages, filter, total) {
+  const changeable = session.mayWrite ? messages.filter(({ state }) => UNFINISHED.includes(state)) : [];
+  const boxes = new Map(changeable.map((message) => [message, checkbox(`Select ${message.correlationKey ?? "row " + message.id}`, update)]));
+  const selected = () => changeable.filter((message) => boxes.get(message)?.checked);
+  const all = checkbox("Select this page", () => {
+    boxes.forEach((box) => (box.checked = all.checked));
+    update();
+  });
+  /** @param {"retry" | "discard"} action */
+  const button = (action) => el("button", { click: () => (selected().length > 0 ? changeSelected(action, filter, selected()) : changeMatching(action, filter)) });
+  const [retry, discard] = [button("retry"), button("discard")];
+
+  function update() {
+    const { length } = selected();
+    const scope = length > 0 ? `${count(length)} selected` : `all ${count(Math.max(total, changeable.length))}`;
+    retry.textContent = `Retry ${scope}`;
+    discard.textContent = `Discard ${scope}`;
+    all.checked = length === changeable.length;
+    all.indeterminate = length > 0 && !all.checked;
+  }
+
+  update();
+  return [
+    changeable.length > 0 && el("div", { class: "actions selection" }, el("label", {}, all, "Select this page"), retry, discard),
+    table("Messages", COLUMNS, messages.map((message) => showRow(message, boxes.get(message)))),
+  ];
+}
+
+/**
+ * @param {string} label
+ * @param {() => void} change
+ */
+function checkbox(label, change) {
+  return el("input", { type: "checkbox", "aria-label": label, change });
 }

@@ -4,12 +4,14 @@ import { get, query, session } from "./api.js";
 import { editMessage } from "./edit.js";
 import { showOrder } from "./order.js";
 import { ago, badge, count, el, fill, orderLink, section, sentence, time } from "./page.js";
+import { loadSimilar } from "./similar.js";
 
 const POLL_MILLIS = 2000;
 const MAX_BODY = 100_000;
 const ACTIONS = {
   retry: ["Retry", "It gets a new time to live.", "retried"],
   discard: ["Discard", "No process will receive it.", "discarded"],
+  park: ["Park", "It is not delivered and does not expire until you retry it.", "parked"],
   deliver: ["Deliver", "Only this receiver gets it: ", "delivered"],
 };
 
@@ -31,15 +33,15 @@ export function messageView(view, id) {
 /**
  * Shows the outcome once an open message, such as one that was just retried, has had its delivery attempt.
  * @param {HTMLElement} view
- * @param {Message} shown
+ * @param {MessageDetails} shown
  */
 function followDelivery(view, shown) {
   if (shown.state !== "OPEN" || !view.isConnected) {
     return;
   }
   setTimeout(async () => {
-    const { state, attempts } = await get("/" + shown.id).catch(() => shown);
-    if (state === shown.state && attempts === shown.attempts) {
+    const { state, attempts, diagnosis } = await get("/" + shown.id).catch(() => shown);
+    if (state === shown.state && attempts === shown.attempts && diagnosis.cause === shown.diagnosis.cause) {
       followDelivery(view, shown);
     } else {
       messageView(view, String(shown.id));
@@ -56,24 +58,39 @@ function showMessage(message, order) {
   const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
   // For other reasons the error repeats what the page shows.
   const errorIsCause = unfinished && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
-  const error = message.error && el("details", { open: errorIsCause }, el("summary", {}, "Last error"), el("pre", { tabindex: 0 }, message.error));
   return [
     el("h2", {}, message.correlationKey ?? "Message without a key"),
-    el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, received ${ago(message.receivedAt)}`)),
+    el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `received ${ago(message.receivedAt)}`))),
     el(
       "div",
       { class: `diagnosis ${message.state}` },
       el("p", { class: "title" }, sentence(cause)),
       el("p", {}, sentence(nextStep), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]),
       unfinished && session.mayWrite && showButtons(message),
-      error,
+      message.lastError && showError(message.lastError, errorIsCause),
     ),
     showCandidates(message),
+    loadSimilar(message),
     order,
     el("h3", {}, "Details"),
     showFacts(message),
     showBody(message),
   ];
+}
+
+/**
+ * @param {LastError} error
+ * @param {boolean} open
+ */
+function showError({ summary, details, detailsHidden }, open) {
+  return el(
+    "details",
+    { open },
+    el("summary", {}, "Last error"),
+    el("p", {}, sentence(summary)),
+    details && el("pre", { tabindex: 0 }, details),
+    detailsHidden && el("p", { class: "quiet" }, "Its details are hidden, because they may quote the body."),
+  );
 }
 
 /** @param {MessageDetails} message */
@@ -83,6 +100,7 @@ function showButtons(message) {
     { class: "actions" },
     message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
     ["PARKED", "WAITING"].includes(message.state) && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
+    message.state === "WAITING" && el("button", { click: () => act("park", message) }, "Park"),
     el("button", { click: () => act("discard", message) }, "Discard"),
   );
 }
@@ -94,7 +112,7 @@ function showButtons(message) {
  */
 function act(action, { id, state, attempts, nextAttempt }, receiver) {
   const [name, text, done] = ACTIONS[action];
-  const question = { title: `${name} this message?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" };
+  const question = { title: `${name} this message?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" || action === "park" };
   return change(question, `/${id}/${action}`, { state, attempts, nextAttempt, receiver }, `The message was ${done}.`);
 }
 
@@ -106,7 +124,7 @@ function showCandidates(message) {
       "li",
       {},
       session.mayWrite && el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
-      el("p", {}, instance && orderLink(instance, businessKey), activity && [" at ", el("b", {}, activity)], since && [" since ", time(since)]),
+      el("p", {}, instance && orderLink(instance, businessKey ?? message.correlationKey), activity && [" at ", el("b", {}, activity)], since && [" since ", time(since)]),
       el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
     );
   });
@@ -121,7 +139,7 @@ function showFacts(message) {
     Row: String(message.id),
     "Message id": message.messageId,
     Event: message.event,
-    "Order key": message.orderKey !== message.correlationKey && message.orderKey,
+    "Order key": ![message.correlationKey, "#" + message.messageId].includes(message.orderKey) && message.orderKey,
     "Ordering key": message.orderingKey,
     Tenant: message.tenant,
     "Channel tenant": message.channelTenant,

@@ -17,7 +17,7 @@ export function searchView(view, q) {
     const order = orderOf(instances);
     return [
       el("h2", {}, order.key ?? q),
-      entries.length + suggestions.length === 0 && el("p", {}, "Nothing found. Search is case-sensitive, and finished messages are removed after the deduplication window."),
+      entries.length + suggestions.length === 0 && el("p", {}, "Nothing found. Finished messages are removed after the deduplication window."),
       suggestions.length > 0 && el("p", { class: "pages" }, "Keys with this prefix:", suggestions.map((key) => orderLink(key))),
       showFailures(found, order),
       showWaiting(waiting, order),

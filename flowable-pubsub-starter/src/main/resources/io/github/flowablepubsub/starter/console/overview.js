@@ -4,18 +4,15 @@ import { showChannels, showNotices } from "./channels.js";
 import { showDay } from "./chart.js";
 import { showFindings } from "./findings.js";
 import { showGroups } from "./groups.js";
-import { loadMessages, showList } from "./list.js";
+import { loadNewest } from "./list.js";
 import { byId, count, el, fill, section } from "./page.js";
 import { showOutbound, showUnsent } from "./sends.js";
-import { showWaits, totalWaits } from "./waiting.js";
+import { showOverdue } from "./waiting.js";
 
 const REFRESH_MILLIS = 15_000;
 
-/**
- * @param {HTMLElement} view
- * @param {Filter} filter
- */
-export function overviewView(view, filter) {
+/** @param {HTMLElement} view */
+export function overviewView(view) {
   const [verdict, overdue, unsent, groups, inbound, outbound, chart, list] = ["verdict", "overdue", "unsent", "groups", "channels", "channels", "chart", "list"].map(section);
   const findings = section("findings");
   view.append(verdict, findings, overdue, unsent, el("div", { class: "columns" }, groups, el("div", {}, inbound, outbound, chart)), list);
@@ -26,19 +23,17 @@ export function overviewView(view, filter) {
     return Promise.all([
       fill(verdict, Promise.all([counts, waits, sends, found]), (all) => showVerdict(...all)),
       fill(findings, found, showFindings),
-      fill(overdue, waits, ({ instances }) => showWaits("Overdue instances", instances)),
+      fill(overdue, waits, showOverdue),
       fill(unsent, sends, (response) => showUnsent(response.unsent)),
       fill(groups, counts, showGroups),
       fill(inbound, node, showChannels),
       fill(outbound, sends, showOutbound),
       fill(byId("notices"), node, showNotices),
+      loadNewest(list),
     ]);
   };
   refresh(view, load);
-  return Promise.all([
-    load().then(() => fill(chart, get("/day"), showDay)),
-    fill(list, Promise.all([loadMessages(filter), get("/channels")]), ([page, { channels }]) => showList(page, filter, channels)),
-  ]);
+  return load().then(() => fill(chart, get("/day"), showDay));
 }
 
 /**
@@ -68,7 +63,7 @@ function showVerdict({ groups, complete }, overdue, sends, modelCheck) {
   /** @param {Group[]} some */
   const messages = (some) => some.reduce((sum, group) => sum + group.messages, 0);
   const problems = Object.entries({
-    "overdue instance": totalWaits(overdue),
+    "overdue instance": overdue.instanceCount,
     "failed send": sends.channels.reduce((sum, { failing, deadLettered }) => sum + failing + deadLettered, 0),
     "parked message": messages(groups.filter(({ state }) => state === "PARKED")),
     "failing message": messages(groups.filter(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"))),

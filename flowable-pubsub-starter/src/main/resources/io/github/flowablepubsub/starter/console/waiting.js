@@ -1,19 +1,35 @@
 /** Instances that wait for a message. */
-import { get } from "./api.js";
+import { get, query } from "./api.js";
+import { AGE, address, pick, showFilter, showPages } from "./filter.js";
 import { ago, count, el, fill, orderLink, table, time } from "./page.js";
 
-/** @param {Waits} waits */
-export function totalWaits({ byChannel }) {
-  return Object.values(byChannel).reduce((sum, each) => sum + each, 0);
+const PATH = "/waiting";
+const PAGE = 50;
+
+/**
+ * A link to an instance by its business key or the key that it waits for, with the other key beside it.
+ * @param {Wait} wait
+ */
+function showInstance({ instance, businessKey, correlationKey }) {
+  const other = businessKey && correlationKey !== businessKey && correlationKey;
+  return [orderLink(instance, businessKey || correlationKey), other && el("span", { class: "quiet aside" }, " ", other)];
 }
 
 /**
- * @param {string} title
+ * @param {string} label
  * @param {Wait[]} waits
  */
-export function showWaits(title, waits) {
-  const rows = waits.map((wait) => [orderLink(wait.instance, wait.businessKey), wait.event, wait.activity, [time(wait.since), ", ", ago(wait.since)], deadline(wait)]);
-  return rows.length > 0 && [el("h3", {}, title), table(title, ["Instance", "Waits for", "Activity", "Since", "Status"], rows)];
+function showWaits(label, waits) {
+  // Tokens of one instance that wait for the same message at the same activity share a row.
+  const same = Map.groupBy(waits, ({ instance, activity, event, correlationKey }) => JSON.stringify([instance, activity, event, correlationKey]));
+  const rows = [...same.values()].map(([wait, ...more]) => [
+    showInstance(wait),
+    wait.event,
+    [wait.activityName ?? wait.activity, more.length > 0 && el("span", { class: "quiet whole" }, ` (${count(more.length + 1, "token")})`)],
+    [time(wait.since), ", ", el("span", { class: "quiet whole" }, ago(wait.since))],
+    deadline(wait),
+  ]);
+  return table(label, ["Instance", "Waits for", "Activity", "Since", "Status"], rows);
 }
 
 /** @param {Wait} wait */
@@ -24,10 +40,84 @@ export function deadline({ expectedBy, overdue, optional }) {
   return el("span", { class: overdue && "trouble" }, overdue ? "Overdue since " : "Expected by ", time(expectedBy));
 }
 
-/** @param {HTMLElement} view */
-export function waitingView(view) {
-  return fill(view, Promise.all([get("/instances/waiting"), get("/instances/overdue")]), ([all, overdue]) => [
-    el("h2", {}, `${count(totalWaits(all), "waiting instance")}, ${count(totalWaits(overdue))} overdue`),
-    showWaits("Longest-waiting, overdue first", [...overdue.instances, ...all.instances.filter((/** @type {Wait} */ wait) => !wait.overdue)]),
+/**
+ * The overview's first page of overdue instances.
+ * @param {Waits} overdue
+ */
+export function showOverdue({ instances, instanceCount, next }) {
+  return instances.length > 0 && [
+    el("h3", {}, "Overdue instances"),
+    showWaits("Overdue instances", instances),
+    next && el("p", { class: "pages" }, el("a", { href: address(PATH, { status: "overdue" }) }, `All ${count(instanceCount, "overdue instance")}`)),
+  ];
+}
+
+/**
+ * @param {HTMLElement} view
+ * @param {Filter} parameters
+ */
+export function waitingView(view, parameters) {
+  const filter = pick(parameters, ["status", "process", "activity", "event", "olderThan"]);
+  const { status, ...criteria } = filter;
+  const route = status === "overdue" ? "/instances/overdue" : "/instances/waiting";
+  const page = get(route + query({ ...criteria, after: parameters.after, limit: PAGE }));
+  // The groups ignore process, activity and event, so that they also supply the choices for those.
+  const grouped = get(route + "-groups" + query({ olderThan: filter.olderThan }));
+  return fill(view, Promise.all([page, grouped]), (/** @type {[Waits, {groups: WaitGroup[]}]} */ [waits, { groups }]) => [
+    el("h2", {}, status === "overdue" ? count(waits.instanceCount, "overdue instance") : `${count(waits.instanceCount, "waiting instance")}, ${count(waits.overdueCount)} overdue`),
+    showFilter(PATH, filter, choices(groups), {}),
+    waits.instances.length === 0
+      ? el("p", {}, "No instance matches.")
+      : [!parameters.after && showGroups(groups, filter), el("h3", {}, "Longest-waiting first"), showWaits("Waiting instances", waits.instances)],
+    showPages(PATH, filter, { after: parameters.after, next: waits.next }, ["First page", "Next page"]),
   ]);
+}
+
+/** @param {WaitGroup} group */
+function processOf({ process, processName }) {
+  return processName || process || "Cases";
+}
+
+/** @param {WaitGroup} group */
+function activityOf({ activity, activityName }) {
+  return activityName || activity || "Plan items";
+}
+
+/**
+ * @param {WaitGroup[]} groups
+ * @returns {Choice[]}
+ */
+function choices(groups) {
+  /** @type {(name: "process" | "activity" | "event", label: string, text: (group: WaitGroup) => string) => Choice} */
+  const choice = (name, label, text) => {
+    const texts = new Map(groups.map((group) => [group[name], text(group)]));
+    return { name, label, all: "All", values: [...texts.keys()].toSorted(), text: (value) => texts.get(value) ?? value };
+  };
+  return [
+    { name: "status", label: "Status", all: "All", values: ["overdue"], text: () => "Overdue" },
+    choice("process", "Process", processOf),
+    choice("activity", "Activity", activityOf),
+    choice("event", "Event", ({ event }) => event),
+    AGE,
+  ];
+}
+
+/**
+ * @param {WaitGroup[]} groups
+ * @param {Filter} filter
+ */
+function showGroups(groups, filter) {
+  const matching = groups.filter((group) => /** @type {const} */ (["process", "activity", "event"]).every((name) => [undefined, group[name]].includes(filter[name])));
+  const rows = matching.map((group) => {
+    const { process, activity, event, instances, overdue } = group;
+    const only = { ...filter, process, activity, event };
+    return [
+      el("a", { href: address(PATH, only) }, count(instances, "instance")),
+      processOf(group),
+      activityOf(group),
+      event,
+      overdue > 0 ? el("a", { href: address(PATH, { ...only, status: "overdue" }), class: "trouble" }, `${count(overdue)} overdue`) : "None overdue",
+    ];
+  });
+  return [el("h3", {}, "By activity"), table("By activity", ["Waiting", "Process", "Activity", "Waits for", "Status"], rows)];
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -148,6 +149,19 @@ public final class Browser implements AutoCloseable {
         Files.createDirectories(PICTURES);
         BufferedImage part = page.getSubimage(0, 0, page.getWidth(), Math.min(height, page.getHeight()));
         ImageIO.write(part, "png", PICTURES.resolve(name + ".png").toFile());
+    }
+
+    /** Saves the whole page at phone and desktop width under {@code target/pictures}, to review its layout. */
+    public void wholePictures(String name) throws IOException {
+        Path folder = Files.createDirectories(Path.of("target", "pictures"));
+        for (int width : List.of(375, 1280)) {
+            look(width, "light");
+            Object picture = driver.executeCdpCommand("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
+                    .get("data");
+            Files.write(
+                    folder.resolve(name + "-" + width + ".png"),
+                    Base64.getDecoder().decode(String.valueOf(picture)));
+        }
     }
 
     private static Path documentation() {

@@ -1,0 +1,118 @@
+/** Bulk retry and discard. They change only the messages that their confirmation has described. */
+import { confirmChange, mainButton, report } from "./actions.js";
+import { get, post, query } from "./api.js";
+import { ageText } from "./filter.js";
+import { badge, byId, count, el, errorText, table, word } from "./page.js";
+
+const STEP = 250;
+const BULK = {
+  retry: ["Retry", "Each is retried with a new time to live.", "retried"],
+  discard: ["Discard", "No process will receive them.", "discarded"],
+};
+
+/**
+ * Changes the messages that match a filter now. Those that come to match it later are left alone.
+ * @param {keyof BULK} action
+ * @param {Filter} filter
+ */
+export async function changeMatching(action, filter) {
+  try {
+    /** @type {InboxSelection} */
+    const selection = await get("/messages/selection" + query({ ...filter, newest: action === "discard" }));
+    if (selection.ids.length === 0) {
+      report("Nothing was done: no unfinished message matches any more.");
+    } else {
+      await confirmAndRun(action, filter, selection, count(selection.ids.length, "message") + describe(filter));
+    }
+  } catch (error) {
+    report(`Nothing was done: ${errorText(error)}`);
+  }
+}
+
+/**
+ * @param {keyof BULK} action
+ * @param {Filter} filter
+ * @param {Message[]} messages
+ */
+export function changeSelected(action, filter, messages) {
+  const ids = messages.map(({ id }) => id).toSorted((a, b) => (action === "discard" ? b - a : a - b));
+  const kinds = Map.groupBy(messages, ({ event, state, reason }) => JSON.stringify([event, state, reason]));
+  const counts = [...kinds.values()].map((same) => ({ ...same[0], messages: same.length }));
+  return confirmAndRun(action, filter, { ids, counts, complete: true }, count(ids.length, "selected message"));
+}
+
+/** @param {Filter} filter */
+function describe({ channel, channelTenant, state, reason, event, correlationKey, olderThan }) {
+  const states = state?.split(",").map((each) => word(each).toLowerCase()).join(" or ");
+  const criteria = [
+    channel && `of channel ${channel}${channelTenant ? " of " + channelTenant : ""}`,
+    reason ? `${states ?? "unfinished"} as ${reason}` : states,
+    event && `with event ${event}`,
+    correlationKey && `with key ${correlationKey}`,
+    olderThan && `older than ${ageText(olderThan)}`,
+  ].filter(Boolean);
+  return criteria.length > 0 ? " " + criteria.join(", ") : "";
+}
+
+/**
+ * @param {keyof BULK} action
+ * @param {Filter} filter
+ * @param {InboxSelection} selection
+ * @param {string} what
+ */
+async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
+  const [name, effect] = BULK[action];
+  const rows = counts.map(({ messages, event = "unknown event", state, reason }) => [count(messages, "message"), event, badge(state, reason)]);
+  const content = [
+    table("Affected messages", ["Count", "Event", "State"], rows),
+    el("p", {}, effect, !complete && " More messages match; repeat this for the others."),
+  ];
+  const given = await confirmChange({ title: `${name} ${what}?`, content, button: mainButton(`${name} ${count(ids.length)}`), needsReason: action === "discard" });
+  if (given) {
+    // A message is skipped if it has meanwhile moved to a state that the operator was not shown.
+    const state = [...new Set(counts.map((each) => each.state))].join();
+    await run(action, ids, { ...given, ...filter, channel: filter.channel ?? "*", state }, `${name} ${what}`);
+  }
+}
+
+/**
+ * Works in steps that can be stopped.
+ * @param {keyof BULK} action
+ * @param {number[]} ids in the order in which they are changed
+ * @param {object} request
+ * @param {string} label
+ */
+async function run(action, ids, request, label) {
+  const done = BULK[action][2];
+  const sum = { done: 0, others: 0, examples: /** @type {{id: number}[]} */ ([]) };
+  let stopped = false;
+  const bar = el("progress", { max: ids.length, value: 0, "aria-label": label });
+  const progress = el("span", { "aria-live": "off" });
+  byId("news").replaceChildren(el("div", {}, el("p", {}, bar, " ", progress), el("button", { click: () => (stopped = true) }, "Stop")));
+  scrollTo(0, 0);
+  let trouble = "";
+  try {
+    let operation;
+    for (let from = 0; from < ids.length && !stopped; from += STEP) {
+      progress.textContent = `${count(sum.done)} of ${count(ids.length)} ${done}`;
+      /** @type {BulkResult} */
+      const answer = await post("/" + action, { ...request, ids: ids.slice(from, from + STEP).join(), operation });
+      sum.done += answer.done;
+      sum.others += answer.others;
+      sum.examples.push(...answer.examples);
+      operation = answer.operation;
+      bar.value = sum.done + sum.others;
+    }
+  } catch (error) {
+    trouble = ` Then it failed: ${errorText(error)}`;
+  }
+  report(
+    `${count(sum.done, "message")} ${sum.done === 1 ? "was" : "were"} ${done}.`,
+    sum.others > 0 && [
+      ` ${count(sum.others)} had changed meanwhile or could not be changed, and ${sum.others === 1 ? "was" : "were"} skipped: `,
+      sum.examples.slice(0, 5).map(({ id }) => [el("a", { href: "#/" + id }, `row ${id}`), " "]),
+    ],
+    stopped && sum.done + sum.others < ids.length && " Stopped; the others are as before.",
+    trouble,
+  );
+}

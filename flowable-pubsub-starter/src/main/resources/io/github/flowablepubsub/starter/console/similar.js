@@ -1,0 +1,52 @@
+/** Suggestions for a message whose key may be mistyped. */
+import { get, query, session } from "./api.js";
+import { editMessage } from "./edit.js";
+import { el, fill, orderLink, section, time } from "./page.js";
+
+/**
+ * A section that fills itself with the instances that wait for nearly the message's key.
+ * @param {MessageDetails} message
+ */
+export function loadSimilar(message) {
+  const { id, state, reason = "", correlationKey, candidates = [] } = message;
+  const unmatched = ["WAITING", "PARKED"].includes(state) && ["NO_MATCH", "PARKED_BY_OPERATOR"].includes(reason) && candidates.length === 0;
+  if (!unmatched || correlationKey === undefined) {
+    return null;
+  }
+  const target = section("similar");
+  fill(target, get("/messages/similar" + query({ q: id })), (/** @type {{instances: Wait[]}} */ { instances }) =>
+    instances.length > 0 && [
+      el("h3", {}, "Waiting with a similar key"),
+      el("ul", { class: "cards" }, instances.map((wait) => showSuggestion(message, correlationKey, wait))),
+    ],
+  );
+  return target;
+}
+
+/**
+ * @param {MessageDetails} message
+ * @param {string} typed
+ * @param {Wait} wait
+ */
+function showSuggestion(message, typed, { instance, correlationKey = "", businessKey, activity, activityName = activity, since }) {
+  const edit = () => editMessage(withKey(message, typed, correlationKey));
+  return el(
+    "li",
+    {},
+    session.mayEdit && el("p", { class: "actions" }, el("button", { click: edit, "aria-label": `Edit to ${correlationKey}` }, "Edit to this key")),
+    el("p", {}, el("b", {}, orderLink(instance, correlationKey)), businessKey && businessKey !== correlationKey && ` (${businessKey})`),
+    el("p", { class: "quiet" }, activityName && `At ${activityName} `, "since ", time(since)),
+  );
+}
+
+/**
+ * The message with the key replaced in its body and attributes. Where the old key occurs more than once, it is left to the operator.
+ * @param {MessageDetails} message
+ * @param {string} typed
+ * @param {string} meant
+ */
+function withKey(message, typed, meant) {
+  /** @param {string} [text] */
+  const corrected = (text) => (text?.split(typed).length === 2 ? text.split(typed).join(meant) : text);
+  return { ...message, payload: message.payloadIsBase64 ? message.payload : corrected(message.payload), attributes: corrected(message.attributes) };
+}
