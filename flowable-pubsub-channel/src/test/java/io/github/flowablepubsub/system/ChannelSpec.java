@@ -46,6 +46,11 @@ record ChannelSpec(
         return !deduplicationKey.equals("none");
     }
 
+    /** Whether its topic has an Avro schema. That holds for one of a history's three channels. */
+    boolean hasSchema() {
+        return key.hashCode() % 3 == 0;
+    }
+
     Duration timeToLive() {
         return expires ? SHORT_TIME_TO_LIVE : Duration.ofDays(7);
     }
@@ -73,6 +78,10 @@ record ChannelSpec(
                 "consumer": {"maxConcurrentDeliveries": %d, "parallelPullCount": %d, "pauseAtBacklog": %d, "maxOutstandingMessages": %d}
                 """
                         .formatted(cap, streams, pauseAtBacklog, 1000 + revision);
+        if (hasSchema()) {
+            more += ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"%s\", \"encoding\": \"json\"}"
+                    .formatted(SchemaOutage.SCHEMA);
+        }
         return Models.channel(key, key, policy, "{\"jsonField\": \"type\"}", more);
     }
 
@@ -95,6 +104,7 @@ record ChannelSpec(
                         afterCorrelation ? "afterCorrelation" : "afterStore",
                         orderingKeys ? "ordering keys" : "",
                         deadLetterTopic ? "dead-letter topic" : "",
+                        hasSchema() ? "Avro" : "",
                         strict ? "strict" : "",
                         waitsForParked ? "laterMessages wait" : "",
                         deduplicates() ? "deduplication " + deduplicationKey : "",

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.system;
 
+import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -79,7 +80,12 @@ final class Cluster implements AutoCloseable {
     }
 
     void createSubscription(ChannelSpec channel) {
-        server.createTopic(channel.key());
+        if (channel.hasSchema()) {
+            SchemaOutage.commitRevision(server, channel);
+            server.createTopic(channel.key(), channel.key(), Encoding.JSON);
+        } else {
+            server.createTopic(channel.key());
+        }
         server.createTopic(channel.deadLetterTopicName());
         server.createSubscription(channel.key(), channel.key(), channel.subscription());
     }

@@ -29,6 +29,9 @@ final class HistoryGenerator {
         for (ChannelSpec channel : channels) {
             scripts.add(new Episodes(new Script(channel, dice)).some());
             scripts.add(new RandomSteps(new Script(channel, dice)).some());
+            if (channel.hasSchema() && dice.percent(50)) {
+                scripts.add(SchemaOutage.script(new Script(channel, dice)));
+            }
         }
         if (dice.percent(35)) {
             int node = dice.node();

@@ -1,0 +1,57 @@
+package io.github.flowablepubsub.system;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.pubsub.v1.Schema;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The channel's topic gets a new schema revision, which can't be fetched for a while, and these steps happen meanwhile. The outage
+ * excuses no nack and no change of order.
+ */
+record SchemaOutage(ChannelSpec channel, long millis, List<Step> meanwhile) implements Step {
+
+    /** The JSON of a {@link Content} is also its encoding in this Avro schema. */
+    static final String SCHEMA = "schemas/content.avsc";
+
+    /** Some outages last until the nodes stop pulling. Some meet a redeployment, which empties their caches. */
+    static List<Step> script(Script script) {
+        Dice dice = script.dice;
+        String key = dice.newKey();
+        Script meanwhile = new Script(script.channel, dice);
+        script.publish(script.message(key, "shipped", Fault.NONE));
+        meanwhile.publish(script.message(key, "shipped", Fault.NONE), script.message(key, "shipped", Fault.NONE));
+        if (dice.percent(30)) {
+            meanwhile.add(new Step.Redeploy(script.channel, dice.node()));
+        }
+        meanwhile.start(Receiver.of("shipped"), key);
+        script.add(new SchemaOutage(script.channel, dice.percent(20) ? 1700 : 100, meanwhile.steps()));
+        script.publish(script.message(key, "shipped", Fault.NONE));
+        return script.steps();
+    }
+
+    static void commitRevision(PubSubServer server, ChannelSpec channel) {
+        try {
+            server.commitSchema(
+                    channel.key(), Schema.Type.AVRO, Files.readString(Path.of("src/test/resources", SCHEMA)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void playOn(Driver driver) {
+        PubSubServer server = driver.cluster.server;
+        server.failSchema(channel.key(), Status.UNAVAILABLE);
+        commitRevision(server, channel);
+        meanwhile.forEach(step -> step.playOn(driver));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(millis));
+        server.healSchema(channel.key());
+    }
+}
