@@ -223,6 +223,9 @@ final class PropertyCheck {
 
     /** Returns the properties of a section that its {@code events} entries may override. */
     static Set<String> ofAnEvent(Class<?> section) {
+        if (section == SchemaSettings.Event.class) {
+            return Set.of("messageType");
+        }
         return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields", "lists");
     }
 

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deployed channel as this node runs it.
@@ -32,6 +33,11 @@ public record RegisteredChannel(
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
     }
 
+    /** Returns the decoder of the channel's Avro or Protobuf schema; null if it has none. */
+    public @Nullable SchemaDecoder schema() {
+        return model.decoder instanceof SchemaDecoder schema ? schema : null;
+    }
+
     /**
      * Returns whether the channel's Avro or Protobuf schema has a place for a field of an event. Returns true whenever
      * that is unknown: without a schema, with a payload extractor, for a field that is mapped to an attribute, and
@@ -42,9 +48,11 @@ public record RegisteredChannel(
      */
     public boolean canFill(String eventKey, String fieldNameOrJsonPointer) {
         MappingSettings mapping = config.mapping();
-        return !(model.decoder instanceof SchemaDecoder schema)
+        SchemaDecoder schema = schema();
+        return schema == null
                 || config.payloadExtractorDelegateExpression() != null
-                || schema.canFill(mapping == null ? Mapping.NONE : mapping.of(eventKey), fieldNameOrJsonPointer);
+                || schema.ofEvent(eventKey)
+                        .canFill(mapping == null ? Mapping.NONE : mapping.of(eventKey), fieldNameOrJsonPointer);
     }
 
     /** Returns the extra bytes that a compressed body takes while it is read; 0 for an uncompressed body. */

@@ -14,18 +14,28 @@ import org.jspecify.annotations.Nullable;
 public record SchemaSettings(
         @Property("The .avsc file or descriptor set: a class path resource, or file:PATH.") @Nullable String resource,
         @Property("Generated Avro or Protobuf class, in place of resource.") @Nullable String className,
-        @Property("Full name of the Protobuf message, if the descriptor set has several.") @Nullable String messageType,
-        @Property("Pub/Sub's revision ID of this schema; * accepts any revision.") @Nullable String revisionId,
+        @Property(
+                        "Full name of the Protobuf message, if there are several; per event in schema.events.KEY.messageType.")
+                @Nullable
+                String messageType,
+        @Property("Revision ID of this schema; * matches any. Protobuf parks revisions that match none.") @Nullable
+                String revisionId,
         @Property("By revision ID: the resource of another revision.") Map<String, String> revisions,
         @Property(
                         value = "Encoding of messages without googclient_schemaencoding; binary if not set.",
                         words = {"binary", "json"})
                 @Nullable
-                String encoding) {
+                String encoding,
+        @Property("By event key: a Protobuf messageType that overrides the channel's.") Map<String, Event> events) {
 
-    /** Copies the revisions; null becomes an empty map. */
+    /** {@code schema.events.KEY}: the schema of one event. */
+    public record Event(
+            @Property(value = "Full name of this event's Protobuf message.", required = true) String messageType) {}
+
+    /** Copies the maps; null becomes an empty map. */
     public SchemaSettings {
         revisions = revisions == null ? Map.of() : Map.copyOf(revisions);
+        events = events == null ? Map.of() : Map.copyOf(events);
     }
 
     Decoder load(boolean avro) {
@@ -44,6 +54,10 @@ public record SchemaSettings(
         } else if (!avro) {
             known.putIfAbsent(SchemaDecoder.ANY_REVISION, schema);
         }
-        return new SchemaDecoder(schema, known, Objects.requireNonNullElse(encoding, "binary"));
+        String defaultEncoding = Objects.requireNonNullElse(encoding, "binary");
+        SchemaDecoder main = new SchemaDecoder(schema, known, defaultEncoding, Map.of());
+        Map<String, SchemaDecoder> byEvent = new HashMap<>();
+        events.forEach((key, event) -> byEvent.put(key, main.withMessageType(event.messageType())));
+        return new SchemaDecoder(schema, known, defaultEncoding, byEvent);
     }
 }

@@ -29,6 +29,8 @@ final class ChannelWarnings {
 
     private static final String NOT_DEDUPLICATED = "is not deduplicated";
 
+    final ProtobufChecks protobuf = new ProtobufChecks();
+
     private final LogLimit<String> checked = LogLimit.once();
     private final LogLimit<String> hinted = LogLimit.once();
     private final LogLimit<String> emptyFields = LogLimit.once();

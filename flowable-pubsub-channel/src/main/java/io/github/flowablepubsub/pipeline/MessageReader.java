@@ -134,20 +134,19 @@ public final class MessageReader {
             boolean fetched,
             @Nullable Consumer<String> retained) {
         ChannelConfig config = channel.config();
-        LazyEvent event = new LazyEvent(message);
-        Body body = config.deserializerDelegateExpression() == null
-                ? open(pipeline, channel, message, fetched)
-                : Body.deserialized(pipeline.deserialize(event.getBody()));
-        FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
-        Detection detection =
-                new Detection(config, channel.options().format(), pipeline, info, body, message.body().length == 0);
+        Detection detection = detection(pipeline, channel, message, fetched, null);
         String key = detection.eventKey();
+        SchemaDecoder protobuf = channel.options().format() == BodyFormat.PROTOBUF ? channel.schema() : null;
+        if (protobuf != null && protobuf.events().containsKey(key)) {
+            detection = detection(pipeline, channel, message, fetched, key);
+        }
+        Body body = detection.body();
         if (retained != null && config.eventFilterDelegateExpression() != null) {
             body.validate();
             @SuppressWarnings("unchecked")
             InboundEventFilter<Object> filter =
                     beans.find(config.key(), config.eventFilterDelegateExpression(), InboundEventFilter.class);
-            if (!filter.retain(key, info)) {
+            if (!filter.retain(key, detection.message())) {
                 return new ReadResult.Filtered();
             }
             retained.accept(key);
@@ -158,6 +157,10 @@ public final class MessageReader {
             body.validate();
             return new ReadResult.UnknownEvent(key);
         }
+        ChannelWarnings warn = warningsOf(channel);
+        if (protobuf != null) {
+            warn.protobuf.checkMessageType(channel, protobuf, message, key);
+        }
         Mapping configured = config.mapping() == null
                 ? Mapping.NONE
                 : config.mapping().of(definition.model().getKey());
@@ -166,7 +169,9 @@ public final class MessageReader {
                 : configured;
         PayloadReader fields = readFields(detection, mapping, message, definition, tenantId);
         JsonVariables.requireExact(fields.payload(), beans.registry());
-        ChannelWarnings warn = warningsOf(channel);
+        if (body.hasOnlyDefaults()) {
+            warn.protobuf.checkDefaults(channel, message, key, fields.payload(), fetched);
+        }
         Predicate<EventPayload> expected = expectedFields(config, fetched);
         Map<String, String> missing = isFilledByBean(fields, config) ? Map.of() : fields.diagnose(expected);
         if (!missing.isEmpty()) {
@@ -185,11 +190,32 @@ public final class MessageReader {
         return reading;
     }
 
+    /**
+     * Opens a message's body, in which the event key and the tenant are then detected.
+     *
+     * @param eventKey selects the event's own Protobuf message type; null for the channel's
+     */
+    private Detection detection(
+            DefaultInboundEventProcessingPipeline<Object> pipeline,
+            RegisteredChannel channel,
+            Incoming message,
+            boolean fetched,
+            @Nullable String eventKey) {
+        ChannelConfig config = channel.config();
+        LazyEvent event = new LazyEvent(message);
+        Body body = config.deserializerDelegateExpression() == null
+                ? open(pipeline, channel, message, fetched, eventKey)
+                : Body.deserialized(pipeline.deserialize(event.getBody()));
+        FlowableEventInfo<Object> info = event.withPayload(body, channel.model());
+        return new Detection(config, channel.options().format(), pipeline, info, body, message.body().length == 0);
+    }
+
     private Body open(
             DefaultInboundEventProcessingPipeline<Object> pipeline,
             RegisteredChannel channel,
             Incoming message,
-            boolean fetched) {
+            boolean fetched,
+            @Nullable String eventKey) {
         Decoder decoder = channel.model()
                 .decoder(() -> switch (channel.options().format()) {
                     case XML -> Decoder.xml();
@@ -197,7 +223,8 @@ public final class MessageReader {
                     default -> Decoder.json(pipeline::deserialize);
                 });
         if (decoder instanceof SchemaDecoder schema) {
-            decoder = revisions.decoder(channel, schema, message.attributes());
+            decoder = revisions.decoder(
+                    channel, eventKey == null ? schema : schema.ofEvent(eventKey), message.attributes());
         }
         Limits limits = channel.config().readingLimits();
         // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much

@@ -8,79 +8,70 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
-/** An Avro schema. Avro is optional: only this class and {@link AvroWalk} refer to it. */
+/** An Avro schema. Avro is optional: only the classes named after it refer to it. */
 final class AvroSchema extends TopicSchema {
     private static final Pattern SMALL_WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,7}\\.0+");
 
     private final Schema writer;
-
-    /** The writer's schema with the names that the reader's aliases give. */
-    private final Schema renamed;
-
-    private final Map<String, Schema> readerRecords = new HashMap<>();
+    private final Schema reader;
+    private final AvroResolution resolution = new AvroResolution();
 
     private AvroSchema(Schema writer, Schema reader) {
         this.writer = writer;
-        this.renamed = Schema.applyAliases(writer, reader);
-        collectRecords(reader);
+        this.reader = reader;
     }
 
     static TopicSchema parse(byte[] file) {
-        return of(schema(file));
+        return of(new Schema.Parser().parse(text(file)));
     }
 
     static TopicSchema of(Object schema) {
         return new AvroSchema((Schema) schema, (Schema) schema);
     }
 
-    private static Schema schema(byte[] file) {
-        return new Schema.Parser().parse(new String(ByteOrderMark.strip(file), StandardCharsets.UTF_8));
+    private static String text(byte[] file) {
+        return new String(ByteOrderMark.strip(file), StandardCharsets.UTF_8);
     }
 
-    private void collectRecords(Schema schema) {
-        switch (schema.getType()) {
-            case RECORD -> {
-                if (readerRecords.put(schema.getFullName(), schema) == null) {
-                    schema.getFields().forEach(field -> collectRecords(field.schema()));
-                }
-            }
-            case UNION -> schema.getTypes().forEach(this::collectRecords);
-            case ARRAY -> collectRecords(schema.getElementType());
-            case MAP -> collectRecords(schema.getValueType());
-            default -> {}
-        }
+    /** A writer's defaults are never used, so an invalid one does not make its messages unreadable. */
+    @Override
+    TopicSchema revision(byte[] definition) {
+        return new AvroSchema(new Schema.Parser().setValidateDefaults(false).parse(text(definition)), reader);
     }
 
     @Override
-    TopicSchema revision(byte[] definition) {
-        return new AvroSchema(schema(definition), writer);
+    TopicSchema withMessageType(String name) {
+        throw new IllegalArgumentException("schema.events is for Protobuf; in Avro, use a union of records");
     }
 
     @Override
     boolean has(List<String> path) {
-        return has(renamed, path);
+        return has(writer, reader, path);
     }
 
-    private static boolean has(Schema schema, List<String> path) {
+    private boolean has(Schema written, Schema expected, List<String> path) {
         if (path.isEmpty()) {
             return true;
         }
+        Schema target = AvroResolution.counterpart(written, expected);
         List<String> rest = path.subList(1, path.size());
-        return switch (schema.getType()) {
-            case RECORD -> {
-                Schema.Field field = schema.getField(path.get(0));
-                yield field != null && has(field.schema(), rest);
-            }
-            case UNION -> schema.getTypes().stream().anyMatch(branch -> has(branch, path));
-            case ARRAY -> isIndex(path.get(0)) && has(schema.getElementType(), rest);
+        return switch (written.getType()) {
+            case RECORD ->
+                written.getFields().stream().anyMatch(field -> {
+                    Schema.Field as =
+                            resolution.fields(written, target).written().get(field.pos());
+                    return as.name().equals(path.get(0)) && has(field.schema(), as.schema(), rest);
+                });
+            case UNION ->
+                written.getTypes().stream()
+                        .anyMatch(branch -> has(branch, AvroResolution.branch(branch, target), path));
+            case ARRAY -> isIndex(path.get(0)) && has(written.getElementType(), target.getElementType(), rest);
             case MAP -> true;
             default -> false;
         };
@@ -91,12 +82,12 @@ final class AvroSchema extends TopicSchema {
         return visitor -> {
             try {
                 BinaryDecoder in = DecoderFactory.get().binaryDecoder(body, null);
-                new AvroWalk(in, readerRecords, visitor).value(null, renamed);
+                new AvroWalk(in, resolution, visitor).value(null, writer, reader);
                 if (!in.isEnd()) {
                     throw new IOException("Bytes remain after the record");
                 }
             } catch (IOException | RuntimeException e) {
-                throw mismatch("Avro", e);
+                throw mismatch("Avro", body, e);
             }
         };
     }
@@ -134,8 +125,8 @@ final class AvroSchema extends TopicSchema {
     private TreeSource json(ByteSource body) {
         return visitor -> {
             try (InputStream text = body.openStream()) {
-                new AvroWalk(DecoderFactory.get().jsonDecoder(writer, text), readerRecords, visitor)
-                        .value(null, renamed);
+                new AvroWalk(DecoderFactory.get().jsonDecoder(writer, text), resolution, visitor)
+                        .value(null, writer, reader);
             } catch (IOException | RuntimeException e) {
                 throw mismatch("Avro", e);
             }

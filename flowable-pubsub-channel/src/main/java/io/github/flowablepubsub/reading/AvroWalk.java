@@ -7,9 +7,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Map;
+import java.util.UUID;
+import org.apache.avro.AvroTypeException;
+import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -20,25 +23,33 @@ import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Streams one Avro datum. Avro's datum readers would build all of it, and allocate whatever length the data claims.
- *
- * @param readerRecords the records of the channel's schema by full name; they supply defaults for fields that the writer lacks
- */
-record AvroWalk(Decoder in, Map<String, Schema> readerRecords, TreeVisitor visitor) {
+/** Streams one Avro datum. Avro's datum readers would build all of it, and allocate whatever length the data claims. */
+record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
+    private static final int UUID_BYTES = 16;
 
-    void value(@Nullable String name, Schema schema) throws IOException {
-        switch (schema.getType()) {
-            case RECORD -> record(name, schema);
-            case ARRAY -> array(name, schema.getElementType());
-            case MAP -> map(name, schema.getValueType());
-            case UNION -> value(name, schema.getTypes().get(in.readIndex()));
-            case ENUM -> scalar(name, Kind.TEXT, schema.getEnumSymbols().get(in.readEnum()));
-            case STRING -> scalar(name, Kind.TEXT, readString());
-            case BYTES -> bytes(name, schema, readBytes());
-            case FIXED -> bytes(name, schema, readFixed(schema.getFixedSize()));
-            case INT -> visitor.number(name, in.readInt());
-            case LONG -> visitor.number(name, in.readLong());
+    /** Pub/Sub's largest message. The size of a fixed comes from the schema, which may have been fetched. */
+    private static final int MAX_FIXED_IN_JSON = 10 * 1024 * 1024;
+
+    /** Streams a value that has the writer's type, with the names and defaults of the reader's. */
+    void value(@Nullable String name, Schema writer, Schema reader) throws IOException {
+        resolved(name, writer, AvroResolution.counterpart(writer, reader));
+    }
+
+    private void resolved(@Nullable String name, Schema writer, Schema reader) throws IOException {
+        switch (writer.getType()) {
+            case RECORD -> record(name, writer, reader);
+            case ARRAY -> array(name, writer.getElementType(), reader.getElementType());
+            case MAP -> map(name, writer.getValueType(), reader.getValueType());
+            case UNION -> {
+                Schema branch = writer.getTypes().get(in.readIndex());
+                resolved(name, branch, AvroResolution.branch(branch, reader));
+            }
+            case ENUM -> scalar(name, Kind.TEXT, writer.getEnumSymbols().get(in.readEnum()));
+            case STRING -> string(name, readString(), reader);
+            case BYTES -> bytes(name, readBytes(), writer, reader);
+            case FIXED -> bytes(name, readFixed(writer.getFixedSize()), writer, reader);
+            case INT -> whole(name, in.readInt(), writer, reader);
+            case LONG -> whole(name, in.readLong(), writer, reader);
             case FLOAT -> visitor.number(name, in.readFloat());
             case DOUBLE -> visitor.number(name, in.readDouble());
             case BOOLEAN -> scalar(name, Kind.BOOLEAN, String.valueOf(in.readBoolean()));
@@ -49,18 +60,31 @@ record AvroWalk(Decoder in, Map<String, Schema> readerRecords, TreeVisitor visit
         }
     }
 
-    private void record(@Nullable String name, Schema schema) throws IOException {
+    private void record(@Nullable String name, Schema writer, Schema reader) throws IOException {
         visitor.begin(name, Kind.OBJECT);
-        for (Schema.Field field : schema.getFields()) {
-            value(field.name(), field.schema());
-        }
-        for (Schema.Field field :
-                readerRecords.getOrDefault(schema.getFullName(), schema).getFields()) {
-            if (schema.getField(field.name()) == null) {
-                defaultValue(field);
+        AvroResolution.Fields fields = resolution.fields(writer, reader);
+        for (Schema.Field field : writer.getFields()) {
+            Schema.Field target = fields.written().get(field.pos());
+            try {
+                value(target.name(), field.schema(), target.schema());
+            } catch (AvroTypeException e) {
+                throw wrongJson(field, e);
             }
         }
+        for (Schema.Field field : fields.defaults()) {
+            defaultValue(field);
+        }
         visitor.end();
+    }
+
+    /** Only Avro's JSON decoder checks types, and its error does not name the field. */
+    private static UnreadableException wrongJson(Schema.Field field, AvroTypeException cause) {
+        String fix = field.schema().isUnion()
+                ? "Avro's JSON encoding wraps the value of a union, as in {\"string\": \"text\"}."
+                        + " Fix the publisher, or set deserializerType to json for plain JSON"
+                : "fix the publisher, or check schema.revisions";
+        return new UnreadableException(
+                "The body does not match the channel's Avro schema at field " + field.name() + "; " + fix, cause);
     }
 
     private void defaultValue(Schema.Field field) throws IOException {
@@ -73,39 +97,88 @@ record AvroWalk(Decoder in, Map<String, Schema> readerRecords, TreeVisitor visit
                 .write(
                         GenericData.get().getDefaultValue(field),
                         EncoderFactory.get().directBinaryEncoder(encoded, null));
-        new AvroWalk(DecoderFactory.get().binaryDecoder(encoded.toByteArray(), null), readerRecords, visitor)
-                .value(field.name(), field.schema());
+        over(encoded.toByteArray()).value(field.name(), field.schema(), field.schema());
     }
 
-    private void array(@Nullable String name, Schema elements) throws IOException {
+    private AvroWalk over(byte[] binary) {
+        return new AvroWalk(DecoderFactory.get().binaryDecoder(binary, null), resolution, visitor);
+    }
+
+    private void array(@Nullable String name, Schema writer, Schema reader) throws IOException {
         visitor.begin(name, Kind.ARRAY);
         for (long block = in.readArrayStart(); block != 0; block = in.arrayNext()) {
             for (long i = 0; i < block; i++) {
-                value(null, elements);
+                value(null, writer, reader);
             }
         }
         visitor.end();
     }
 
-    private void map(@Nullable String name, Schema values) throws IOException {
+    private void map(@Nullable String name, Schema writer, Schema reader) throws IOException {
         visitor.begin(name, Kind.OBJECT);
         for (long block = in.readMapStart(); block != 0; block = in.mapNext()) {
             for (long i = 0; i < block; i++) {
-                value(readString(), values);
+                value(readString(), writer, reader);
             }
         }
         visitor.end();
     }
 
-    private void bytes(@Nullable String name, Schema schema, byte[] bytes) throws IOException {
-        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
-            if (bytes.length > FieldTypes.MAX_DIGITS) {
-                throw new IOException("A decimal is too long");
-            }
-            visitor.scalar(name, Kind.NUMBER, new BigDecimal(new BigInteger(bytes), decimal.getScale())::toPlainString);
-        } else {
-            visitor.scalar(name, Kind.TEXT, () -> Base64.getEncoder().encodeToString(bytes));
+    /** Streams an int or a long. It can't be used if a revision has changed its unit, as from millis to micros. */
+    private void whole(@Nullable String name, long number, Schema writer, Schema reader) {
+        String written = logicalType(writer);
+        String expected = logicalType(reader);
+        if (written.isEmpty() || expected.isEmpty() || written.equals(expected)) {
+            visitor.number(name, number);
+            return;
         }
+        visitor.scalar(name, Kind.NUMBER, () -> {
+            throw new UnreadableException("The message's schema revision has another logical type where the channel's"
+                    + " schema has " + expected + "; update the channel's schema");
+        });
+    }
+
+    private void string(@Nullable String name, String text, Schema reader) {
+        if (reader.getType() == Schema.Type.BYTES) {
+            base64(name, text.getBytes(StandardCharsets.UTF_8));
+        } else {
+            scalar(name, Kind.TEXT, text);
+        }
+    }
+
+    private void bytes(@Nullable String name, byte[] bytes, Schema writer, Schema reader) throws IOException {
+        Schema schema = logicalType(writer).isEmpty() ? reader : writer;
+        Schema.Type type = schema.getType();
+        if (type == Schema.Type.STRING) {
+            scalar(name, Kind.TEXT, utf8(bytes));
+        } else if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+            decimal(name, bytes, decimal.getScale());
+        } else if (type == Schema.Type.BYTES && logicalType(schema).equals("big-decimal")) {
+            AvroWalk parts = over(bytes);
+            decimal(name, parts.readBytes(), parts.in.readInt());
+        } else if (type == Schema.Type.FIXED && logicalType(schema).equals("uuid") && bytes.length == UUID_BYTES) {
+            ByteBuffer halves = ByteBuffer.wrap(bytes);
+            scalar(name, Kind.TEXT, new UUID(halves.getLong(), halves.getLong()).toString());
+        } else {
+            base64(name, bytes);
+        }
+    }
+
+    /** Returns the declared name, because Avro before 1.12 ignores {@code big-decimal}, and {@code uuid} on fixed. */
+    private static String logicalType(Schema schema) {
+        String name = schema.getProp(LogicalType.LOGICAL_TYPE_PROP);
+        return name == null ? "" : name;
+    }
+
+    private void decimal(@Nullable String name, byte[] unscaled, int scale) throws IOException {
+        if (unscaled.length > FieldTypes.MAX_DIGITS || Math.abs((long) scale) > FieldTypes.MAX_DIGITS) {
+            throw new IOException("A decimal is too long");
+        }
+        visitor.scalar(name, Kind.NUMBER, new BigDecimal(new BigInteger(unscaled), scale)::toPlainString);
+    }
+
+    private void base64(@Nullable String name, byte[] bytes) {
+        visitor.scalar(name, Kind.TEXT, () -> Base64.getEncoder().encodeToString(bytes));
     }
 
     private void scalar(@Nullable String name, Kind kind, String text) {
@@ -113,10 +186,10 @@ record AvroWalk(Decoder in, Map<String, Schema> readerRecords, TreeVisitor visit
     }
 
     private String readString() throws IOException {
-        if (!(in instanceof BinaryDecoder)) {
-            return in.readString();
-        }
-        byte[] bytes = readBytes();
+        return in instanceof BinaryDecoder ? utf8(readBytes()) : in.readString();
+    }
+
+    private static String utf8(byte[] bytes) throws IOException {
         if (!Utf8.isWellFormed(bytes)) {
             throw new IOException("A string is not valid UTF-8");
         }
@@ -124,18 +197,18 @@ record AvroWalk(Decoder in, Map<String, Schema> readerRecords, TreeVisitor visit
     }
 
     private byte[] readBytes() throws IOException {
-        if (!(in instanceof BinaryDecoder binary)) {
-            return ByteString.copyFrom(in.readBytes(null)).toByteArray();
-        }
-        long length = in.readLong();
-        if (length < 0 || length > binary.inputStream().available()) {
-            throw new EOFException("A length exceeds the body");
-        }
-        return readFixed((int) length);
+        return in instanceof BinaryDecoder
+                ? readFixed(in.readLong())
+                : ByteString.copyFrom(in.readBytes(null)).toByteArray();
     }
 
-    private byte[] readFixed(int length) throws IOException {
-        byte[] bytes = new byte[length];
+    private byte[] readFixed(long length) throws IOException {
+        long available =
+                in instanceof BinaryDecoder binary ? binary.inputStream().available() : MAX_FIXED_IN_JSON;
+        if (length < 0 || length > available) {
+            throw new EOFException("A length exceeds the body");
+        }
+        byte[] bytes = new byte[(int) length];
         in.readFixed(bytes);
         return bytes;
     }

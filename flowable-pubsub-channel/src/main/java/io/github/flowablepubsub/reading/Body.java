@@ -33,6 +33,11 @@ public abstract class Body {
     /** Throws {@link UnreadableException} if the body is malformed or past a limit. */
     public void validate() {}
 
+    /** Returns whether the body is a Protobuf message that sets no field of its type, so that all values are defaults. */
+    public boolean hasOnlyDefaults() {
+        return false;
+    }
+
     /** Returns the event key or tenant at a location; null if there is no single value. */
     public @Nullable String text(Location location) {
         Value value = find(List.of(location)).get(location);

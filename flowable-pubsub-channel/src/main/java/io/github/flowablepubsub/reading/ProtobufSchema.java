@@ -1,61 +1,79 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
-import java.io.IOException;
-import java.io.Reader;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.util.JsonFormat.TypeRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The schema of a Protobuf topic: one message type. */
+/** The schema of a Protobuf topic: one message type, as a revision wrote it and as the main schema declares it. */
 final class ProtobufSchema extends TopicSchema {
-    private static final Pattern LONG_NUMBER = Pattern.compile("[\\p{Nd}.eE+-]{10000,}+");
 
-    private final Descriptor type;
+    /** A message type, and all types of its descriptor set. */
+    private record Declared(Descriptor type, TypeRegistry types) {}
 
-    private ProtobufSchema(Descriptor type) {
-        this.type = type;
+    private final Declared writer;
+    private final Declared main;
+
+    private ProtobufSchema(Declared writer, Declared main) {
+        this.writer = writer;
+        this.main = main;
     }
 
     static TopicSchema of(Object descriptor) {
         if (descriptor instanceof Descriptor type) {
-            return new ProtobufSchema(type);
+            Declared declared =
+                    new Declared(type, TypeRegistry.newBuilder().add(type).build());
+            return new ProtobufSchema(declared, declared);
         }
         throw new IllegalArgumentException("The class is not a message; write a nested class as Outer$Message");
+    }
+
+    static TopicSchema parse(byte[] descriptorSet, @Nullable String messageType) {
+        Declared declared = declared(descriptorSet, messageType);
+        return new ProtobufSchema(declared, declared);
     }
 
     /**
      * Loads a message type from a descriptor set. Without a name it takes the only message of the last file, because
      * protoc lists imports first.
      */
-    static TopicSchema parse(byte[] descriptorSet, @Nullable String messageType) {
-        List<Descriptor> types = new ArrayList<>();
+    private static Declared declared(byte[] descriptorSet, @Nullable String messageType) {
+        TypeRegistry.Builder registry = TypeRegistry.newBuilder();
+        List<Descriptor> candidates = new ArrayList<>();
         for (FileDescriptor file : files(descriptorSet)) {
             if (messageType == null) {
-                types.clear();
+                candidates.clear();
             }
-            types.addAll(file.getMessageTypes());
+            candidates.addAll(file.getMessageTypes());
+            registry.add(file.getMessageTypes());
         }
-        List<Descriptor> matches = types.stream()
-                .filter(type -> messageType == null || type.getFullName().equals(messageType))
-                .toList();
-        if (matches.size() != 1) {
-            throw new IllegalArgumentException("Set schema.messageType to one of "
-                    + types.stream().map(Descriptor::getFullName).toList());
+        TypeRegistry types = registry.build();
+        Descriptor only = candidates.size() == 1 ? candidates.get(0) : null;
+        Descriptor type = messageType == null ? only : types.find(messageType);
+        if (type == null) {
+            throw new IllegalArgumentException("Set schema.messageType to one of " + names(candidates));
         }
-        return new ProtobufSchema(matches.get(0));
+        return new Declared(type, types);
+    }
+
+    private static List<String> names(List<Descriptor> types) {
+        return types.stream().map(Descriptor::getFullName).toList();
     }
 
     private static Collection<FileDescriptor> files(byte[] descriptorSet) {
@@ -81,51 +99,87 @@ final class ProtobufSchema extends TopicSchema {
 
     @Override
     TopicSchema revision(byte[] definition) {
-        return parse(definition, type.getFullName());
+        return new ProtobufSchema(declared(definition, main.type().getFullName()), main);
+    }
+
+    @Override
+    TopicSchema withMessageType(String name) {
+        Descriptor type = main.types().find(name);
+        if (type == null) {
+            throw new IllegalArgumentException("schema.events names the unknown message type " + name
+                    + "; use a full name such as " + names(main.type().getFile().getMessageTypes()));
+        }
+        Declared declared = new Declared(type, main.types());
+        Descriptor written = writer.types().find(name);
+        return new ProtobufSchema(written == null ? declared : new Declared(written, writer.types()), declared);
+    }
+
+    /** Leaves out the types that are parts of this one. */
+    @Override
+    boolean hasOtherMessageTypes() {
+        Set<Descriptor> parts = new HashSet<>();
+        collectParts(main.type(), parts);
+        return !parts.containsAll(main.type().getFile().getMessageTypes());
+    }
+
+    private static void collectParts(Descriptor type, Set<Descriptor> parts) {
+        if (parts.add(type)) {
+            type.getFields().stream()
+                    .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                    .forEach(field -> collectParts(field.getMessageType(), parts));
+        }
+    }
+
+    /** Returns the type that the URL of an {@code Any} names, as the writer declares it; null if it is unknown. */
+    @Nullable
+    Descriptor writersType(String url) {
+        Descriptor written = find(writer.types(), url);
+        return written == null ? mainType(url) : written;
+    }
+
+    @Nullable
+    Descriptor mainType(String url) {
+        return find(main.types(), url);
+    }
+
+    static @Nullable Descriptor find(TypeRegistry types, String url) {
+        return types.find(url.substring(url.lastIndexOf('/') + 1));
     }
 
     @Override
     boolean has(List<String> path) {
-        return ProtobufSource.has(type, path);
+        return ProtobufFields.has(writer.type(), main.type(), path);
     }
 
     @Override
     TreeSource binary(byte[] body, Limits limits) {
-        try {
-            ProtobufSize.check(body, type, limits);
-            return new ProtobufSource(DynamicMessage.parseFrom(type, body));
-        } catch (IOException | RuntimeException e) {
-            throw mismatch("Protobuf", e);
-        }
+        return source(
+                () -> new ProtobufBinary(limits).parse(UnsafeByteOperations.unsafeWrap(body), writer.type()), limits);
     }
 
-    /**
-     * Parses Protobuf JSON. Unknown names are refused, because ignoring them would also read an unknown enum value as
-     * the default one.
-     */
     @Override
     TreeSource json(JsonSource body, Limits limits) {
-        body.checkAsTree(limits, 3); // the library holds a Gson tree, builders and the message at once
-
-        refuseLongNumbers(body, limits);
-        try (Reader text = body.text().openStream()) {
-            DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-            JsonFormat.parser().merge(text, message);
-            return new ProtobufSource(message.build());
-        } catch (IOException | RuntimeException e) {
-            throw mismatch("Protobuf", e);
-        }
+        return source(() -> new ProtobufJson(writer.types()).parse(body, writer.type(), limits), limits);
     }
 
-    /** Refuses very long quoted numbers, which the Protobuf library parses in quadratic time. */
-    private static void refuseLongNumbers(JsonSource body, Limits limits) {
-        body.accept(new TreeVisitor(limits) {
+    /** Parses on first use, because the event key may yet select another message type. */
+    private TreeSource source(Supplier<Message> parse, Limits limits) {
+        Supplier<Message> message = Suppliers.memoize(parse::get);
+        return new TreeSource() {
             @Override
-            void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
-                if (LONG_NUMBER.matcher(text.get()).matches()) {
-                    throw new UnreadableException("A quoted number in the body is too long; fix the publisher");
-                }
+            public void accept(TreeVisitor visitor) {
+                new ProtobufWalk(ProtobufSchema.this, limits, visitor).message(null, message.get(), main.type());
             }
-        });
+
+            @Override
+            public String alias(String name) {
+                return ProtobufFields.camelCase(name);
+            }
+
+            @Override
+            public boolean hasOnlyDefaults() {
+                return message.get().getAllFields().isEmpty();
+            }
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.core.JsonPointer;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,9 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param schema for messages that name no revision
  * @param revisions by revision ID; {@code *} stands for all others
  * @param defaultEncoding for messages that name none
+ * @param events by event key: the decoder of an event that has its own Protobuf message type
  */
 @Internal
-public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisions, String defaultEncoding)
+public record SchemaDecoder(
+        TopicSchema schema,
+        Map<String, TopicSchema> revisions,
+        String defaultEncoding,
+        Map<String, SchemaDecoder> events)
         implements Decoder {
     private static final String ENCODING = "googclient_schemaencoding";
     private static final String REVISION = "googclient_schemarevisionid";
@@ -31,6 +37,24 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
     /** Excludes {@code _deleted-schema_} and {@code _deleted-schema-revision_}, which Pub/Sub sends after a deletion. */
     private static final Pattern FETCHABLE =
             Pattern.compile("projects/[\\w.:-]{1,100}/schemas/[\\w.~+%-]{1,255}@\\p{Alnum}{1,40}");
+
+    /** Returns a decoder of the same revisions for another Protobuf message type. */
+    public SchemaDecoder withMessageType(String name) {
+        return new SchemaDecoder(
+                schema.withMessageType(name),
+                Map.copyOf(Maps.transformValues(revisions, revision -> revision.withMessageType(name))),
+                defaultEncoding,
+                Map.of());
+    }
+
+    public SchemaDecoder ofEvent(String eventKey) {
+        return events.getOrDefault(eventKey, this);
+    }
+
+    /** Returns whether the schema's file has another message type that may be the whole body of a message. */
+    public boolean hasOtherMessageTypes() {
+        return schema.hasOtherMessageTypes();
+    }
 
     @Override
     public Body open(byte[] body, Map<String, String> attributes, Limits limits) {
@@ -89,7 +113,7 @@ public record SchemaDecoder(TopicSchema schema, Map<String, TopicSchema> revisio
     public SchemaDecoder resolving(String revision, String definition) {
         try {
             TopicSchema writer = schema.revision(definition.getBytes(StandardCharsets.UTF_8));
-            return new SchemaDecoder(schema, Map.of(ANY_REVISION, writer), defaultEncoding);
+            return new SchemaDecoder(schema, Map.of(ANY_REVISION, writer), defaultEncoding, Map.of());
         } catch (RuntimeException | StackOverflowError e) {
             throw new UnreadableException(
                     "Schema revision " + revision + " is not a valid Avro schema; check deserializerType, or add"

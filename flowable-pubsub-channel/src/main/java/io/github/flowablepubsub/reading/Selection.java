@@ -100,14 +100,20 @@ final class Selection extends TreeVisitor {
         for (Slot parent : open.element()) {
             String key = name == null ? Integer.toString(parent.nextIndex++) : name;
             Slot named = parent.children.get(key);
-            Slot aliased = parent.children.get(source.alias(key));
             if (named != null) {
                 slots.add(named);
             }
-            if (aliased != null && aliased != named && aliased.kind == null) {
-                slots.add(aliased);
+            addAliased(parent.children.get(source.alias(key)), slots);
+            for (String other : otherNames()) {
+                addAliased(parent.children.get(other), slots);
             }
         }
         return slots;
+    }
+
+    private static void addAliased(@Nullable Slot aliased, List<Slot> slots) {
+        if (aliased != null && aliased.kind == null && !slots.contains(aliased)) {
+            slots.add(aliased);
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.util.ReflectUtil;
@@ -44,6 +45,14 @@ public abstract class TopicSchema {
 
     abstract TopicSchema revision(byte[] definition);
 
+    /** Returns this revision for another Protobuf message type of its descriptor set. */
+    abstract TopicSchema withMessageType(String name);
+
+    /** Returns whether the schema's file has another message type that may be the whole body of a message. */
+    boolean hasOtherMessageTypes() {
+        return false;
+    }
+
     /** Returns whether a message can have a value at the path of member names and indexes; true if that is unknown. */
     abstract boolean has(List<String> path);
 
@@ -63,6 +72,25 @@ public abstract class TopicSchema {
                 "The body does not match the channel's " + format
                         + " schema; check schema.revisions and schema.encoding",
                 cause);
+    }
+
+    /** Describes a binary body that does not match, and names a framing of another system if it begins like one. */
+    static UnreadableException mismatch(String format, byte[] body, Exception cause) {
+        String start = HexFormat.of().formatHex(body, 0, Math.min(body.length, 5));
+        String framing = null;
+        if (start.startsWith("4f626a01")) {
+            framing = "an Avro container file; publish each record as a message of its own, without the container";
+        } else if (start.startsWith("c301")) {
+            framing = "Avro's single-object encoding; publish the record without its 10-byte header, not with"
+                    + " toByteBuffer()";
+        } else if (start.matches("0000.{6}")) {
+            framing = "the header of Confluent's schema registry; publish the record without that header";
+        }
+        return framing == null || cause instanceof UnreadableException
+                ? mismatch(format, cause)
+                : new UnreadableException(
+                        "The body does not match the channel's " + format + " schema. It begins like " + framing,
+                        cause);
     }
 
     static byte[] load(String resource) {

@@ -38,6 +38,11 @@ class TreeBody extends Body {
     }
 
     @Override
+    public boolean hasOnlyDefaults() {
+        return source.hasOnlyDefaults();
+    }
+
+    @Override
     public Object whole() {
         if (whole == null) {
             validate();

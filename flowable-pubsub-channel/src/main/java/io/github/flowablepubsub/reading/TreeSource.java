@@ -9,4 +9,9 @@ interface TreeSource {
     default String alias(String name) {
         return name;
     }
+
+    /** See {@link Body#hasOnlyDefaults}. */
+    default boolean hasOnlyDefaults() {
+        return false;
+    }
 }

@@ -1,5 +1,8 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.io.NumberOutput;
+import java.math.BigDecimal;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +11,7 @@ class TreeVisitor {
     private final Limits limits;
     private int depth;
     private long tokens;
+    private List<String> otherNames = List.of();
 
     TreeVisitor(Limits limits) {
         this.limits = limits;
@@ -17,6 +21,7 @@ class TreeVisitor {
         count(name);
         limits.checkDepth(++depth);
         onBegin(name, kind);
+        otherNames = List.of();
     }
 
     final void end() {
@@ -29,11 +34,37 @@ class TreeVisitor {
     final void scalar(@Nullable String name, Kind kind, Supplier<String> text) {
         count(name);
         onScalar(name, kind, text);
+        otherNames = List.of();
     }
 
-    /** Visits a number. NaN and the infinities are passed as text, because JSON has no such numbers. */
+    /** Visits a number, in plain digits. NaN and the infinities are passed as text, because JSON has no such numbers. */
     final void number(@Nullable String name, Number number) {
-        scalar(name, Double.isFinite(number.doubleValue()) ? Kind.NUMBER : Kind.TEXT, number::toString);
+        if (Double.isFinite(number.doubleValue())) {
+            scalar(name, Kind.NUMBER, () -> plainDigits(number));
+        } else {
+            scalar(name, Kind.TEXT, number::toString);
+        }
+    }
+
+    /** Uses Jackson's shortest digits, because those of {@code Double.toString} differ between JDK 17 and later ones. */
+    private static String plainDigits(Number number) {
+        if (number instanceof Long || number instanceof Integer) {
+            return number.toString();
+        }
+        String digits = number instanceof Float single
+                ? NumberOutput.toString(single.floatValue(), true)
+                : NumberOutput.toString(number.doubleValue(), true);
+        return new BigDecimal(digits).stripTrailingZeros().toPlainString();
+    }
+
+    /** Sets further names under which the next member can be found. */
+    final void nextIsAlsoNamed(List<String> names) {
+        otherNames = names;
+    }
+
+    /** Returns the further names of the member that is being visited. */
+    final List<String> otherNames() {
+        return otherNames;
     }
 
     /** Returns the number of tokens visited so far, which identifies a position across passes. */

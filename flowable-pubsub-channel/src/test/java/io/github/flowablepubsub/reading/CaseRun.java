@@ -56,7 +56,11 @@ final class CaseRun implements AutoCloseable {
         expected.path("instances").properties().forEach(instance -> start(instance.getKey(), instance.getValue()));
         int published = 0;
         for (PubsubMessage message : folder.messages()) {
-            publisher.publish(message).get();
+            if (message.containsAttributes("googclient_schemaencoding")) { // only Pub/Sub itself may set it
+                lab.server.publish(folder.key(), message.getData(), message.getAttributesMap(), "");
+            } else {
+                publisher.publish(message).get();
+            }
             awaitHandled(++published);
         }
 

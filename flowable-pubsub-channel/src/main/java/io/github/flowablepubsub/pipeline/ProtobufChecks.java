@@ -1,0 +1,87 @@
+package io.github.flowablepubsub.pipeline;
+
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.SchemaDecoder;
+import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.support.LogLimit;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.model.EventPayload;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects signs that a channel reads messages with the wrong Protobuf type. That rarely fails, because binary Protobuf
+ * names no type, and absent fields have defaults. One instance serves one deployed channel. Thread safe.
+ */
+final class ProtobufChecks {
+    private static final Logger log = LoggerFactory.getLogger(ProtobufChecks.class);
+
+    private final LogLimit<String> onlyDefaults = LogLimit.once();
+
+    /** The events that an attribute has named, and that were read with the main message type. */
+    private final Set<String> ofMainType = new TreeSet<>();
+
+    private boolean warnedOfMainType;
+
+    /** Warns once if events that an attribute tells apart may have message types that the channel does not name. */
+    synchronized void checkMessageType(
+            RegisteredChannel channel, SchemaDecoder decoder, Incoming message, String eventKey) {
+        String attribute = channel.config().eventKeyAttribute();
+        if (warnedOfMainType
+                || attribute == null
+                || !message.attributes().containsKey(attribute)
+                || decoder.events().containsKey(eventKey)
+                || !ofMainType.add(eventKey)) {
+            return;
+        }
+        warnedOfMainType = ofMainType.size() > 1 || (decoder.events().isEmpty() && decoder.hasOtherMessageTypes());
+        if (warnedOfMainType) {
+            log.warn(
+                    "Channel {} takes its events from attribute {}, but reads {} with its one main Protobuf message type."
+                            + " A message of another type would be misread. Set schema.events.KEY.messageType for each event",
+                    channel.id(),
+                    attribute,
+                    ofMainType);
+        }
+    }
+
+    /**
+     * Handles a body that sets none of its type's fields. It may be a valid message, so it is only refused if a default
+     * would become its correlation key.
+     *
+     * @param fetched whether a claim check has fetched the body; before that, it need not have any field
+     */
+    void checkDefaults(
+            RegisteredChannel channel,
+            Incoming message,
+            String eventKey,
+            List<EventPayloadInstance> payload,
+            boolean fetched) {
+        List<EventPayload> ofBody = payload.stream()
+                .map(EventPayloadInstance::getEventPayloadDefinition)
+                .filter(field -> !field.isHeader() && !field.isFullPayload())
+                .toList();
+        String cause = "body is empty, or sets no field of the channel's Protobuf message type";
+        String fix = "Fix the publisher, or check schema.messageType";
+        for (EventPayload field : ofBody) {
+            if (field.isCorrelationParameter()) {
+                throw new UnreadableException(
+                        "The " + cause + ", so it lacks correlation parameter " + field.getName() + ". " + fix);
+            }
+        }
+        boolean reference = channel.config().claimCheckDelegateExpression() != null && !fetched;
+        if (!ofBody.isEmpty() && !reference && onlyDefaults.allows(eventKey)) {
+            log.warn(
+                    "Message {} of channel {} has only defaults for event {}: its {}. {}. This is logged once",
+                    message.messageId(),
+                    channel.id(),
+                    eventKey,
+                    cause,
+                    fix);
+        }
+    }
+}

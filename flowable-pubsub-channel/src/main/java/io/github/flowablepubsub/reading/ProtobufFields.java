@@ -1,0 +1,128 @@
+package io.github.flowablepubsub.reading;
+
+import com.google.common.base.CaseFormat;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The names under which Protobuf fields are found, and how those of a listed revision match the main schema's. */
+final class ProtobufFields {
+
+    /** How a message type is represented in JSON's data model. */
+    enum Form {
+        /** An object with the type's fields. */
+        FIELDS,
+        /** The fields of the packed message. */
+        ANY,
+        /** Any JSON value: {@code Struct}, {@code Value} and {@code ListValue}. */
+        STRUCT,
+        /** The wrapped value. */
+        WRAPPER,
+        /** A string: {@code Timestamp}, {@code Duration} and {@code FieldMask}. */
+        TEXT;
+
+        static Form of(Descriptor type) {
+            return switch (type.getFile().getName()) {
+                case "google/protobuf/any.proto" -> ANY;
+                case "google/protobuf/struct.proto" -> STRUCT;
+                case "google/protobuf/wrappers.proto" -> WRAPPER;
+                case "google/protobuf/timestamp.proto",
+                        "google/protobuf/duration.proto",
+                        "google/protobuf/field_mask.proto" -> TEXT;
+                default -> FIELDS;
+            };
+        }
+    }
+
+    private ProtobufFields() {}
+
+    /** Returns the camel-case form of a name, because Protobuf's JSON accepts both {@code order_id} and {@code orderId}. */
+    static String camelCase(String name) {
+        return name.contains("_") ? CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, name) : name;
+    }
+
+    /** Returns a field's {@code json_name} and its names in the writer's revision, unless other fields have them. */
+    static List<String> otherNames(FieldDescriptor written, FieldDescriptor target) {
+        if (written.equals(target) && target.getJsonName().equals(target.getName())) {
+            return List.of();
+        }
+        return Stream.of(target.getJsonName(), written.getName(), written.getJsonName())
+                .filter(name -> target.getContainingType().findFieldByName(name) == null)
+                .toList();
+    }
+
+    /**
+     * Returns the main schema's field for a field of a revision, or that field itself if there is none. A renamed field
+     * is matched by its number. A name that both have takes precedence, so that renumbering swaps no values.
+     */
+    static FieldDescriptor counterpart(FieldDescriptor written, Descriptor main) {
+        Descriptor writer = written.getContainingType();
+        if (writer.equals(main)) {
+            return written;
+        }
+        FieldDescriptor named = main.findFieldByName(written.getName());
+        if (named != null) {
+            return named;
+        }
+        FieldDescriptor numbered = main.findFieldByNumber(written.getNumber());
+        boolean renamed = numbered != null
+                && writer.findFieldByName(numbered.getName()) == null
+                && numbered.isRepeated() == written.isRepeated()
+                && widened(numbered) == widened(written);
+        return renamed ? numbered : written;
+    }
+
+    private static JavaType widened(FieldDescriptor field) {
+        return switch (field.getJavaType()) {
+            case INT -> JavaType.LONG;
+            case FLOAT -> JavaType.DOUBLE;
+            default -> field.getJavaType();
+        };
+    }
+
+    /** Returns the main schema's name for an enum value of a revision, by the same rule as for fields. */
+    static String symbol(EnumValueDescriptor written, EnumDescriptor main) {
+        EnumValueDescriptor numbered = main.findValueByNumber(written.getNumber());
+        boolean renamed = numbered != null
+                && main.findValueByName(written.getName()) == null
+                && written.getType().findValueByName(numbered.getName()) == null;
+        return renamed ? numbered.getName() : written.getName();
+    }
+
+    /** Returns the main schema's type for the value of a message field. */
+    static Descriptor messageType(FieldDescriptor written, FieldDescriptor target) {
+        boolean same = target.getJavaType() == JavaType.MESSAGE && target.isMapField() == written.isMapField();
+        return (same ? target : written).getMessageType();
+    }
+
+    /** Returns whether a message can have a value at the path; true if that depends on the message. */
+    static boolean has(Descriptor writer, Descriptor main, List<String> path) {
+        Form form = Form.of(writer);
+        if (path.isEmpty() || form == Form.STRUCT || form == Form.ANY) {
+            return true;
+        }
+        return form == Form.FIELDS
+                && writer.getFields().stream().anyMatch(field -> has(field, counterpart(field, main), path));
+    }
+
+    private static boolean has(FieldDescriptor written, FieldDescriptor target, List<String> path) {
+        String name = path.get(0);
+        if (!name.equals(target.getName())
+                && !name.equals(camelCase(target.getName()))
+                && !otherNames(written, target).contains(name)) {
+            return false;
+        } else if (path.size() == 1 || written.isMapField()) {
+            return true;
+        } else if (written.isRepeated() && !TopicSchema.isIndex(path.get(1))) {
+            return false;
+        }
+        List<String> rest = path.subList(written.isRepeated() ? 2 : 1, path.size());
+        return written.getJavaType() == JavaType.MESSAGE
+                ? has(written.getMessageType(), messageType(written, target), rest)
+                : rest.isEmpty();
+    }
+}

@@ -1,0 +1,284 @@
+package io.github.flowablepubsub.reading;
+
+import static io.github.flowablepubsub.reading.ReaderLab.json;
+import static io.github.flowablepubsub.reading.SchemaFiles.message;
+import static io.github.flowablepubsub.reading.SchemaFiles.proto;
+import static io.github.flowablepubsub.reading.SchemaFiles.resource;
+import static io.github.flowablepubsub.reading.SchemasTest.written;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Descriptors.FileDescriptor;
+import io.github.flowablepubsub.lab.LogLines;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Protobuf messages of other revisions and types, and the well-known types. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ProtobufReadingTest {
+    private static final FileDescriptor TWO_TYPES =
+            proto("proto3", "Order: string id 1, string customer 2", "Cancelled: int64 reason 1, string id 2");
+
+    private final ReaderLab lab = new ReaderLab();
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private static String options(FileDescriptor file, String moreOfSchema) {
+        return "'deserializerType': 'protobuf', 'schema': {'resource': '%s', 'messageType': 'shop.Order'%s}"
+                .formatted(resource(file), moreOfSchema);
+    }
+
+    private ReaderLab.Channel channel(String fields, FileDescriptor file) {
+        return lab.channel(fields, options(file, ""));
+    }
+
+    /** Reads an order of the revision {@code other}. */
+    private static String read(ReaderLab.Channel channel, FileDescriptor writer, String encoding, String order) {
+        byte[] body = encoding.equals("JSON")
+                ? json(order).getBytes(UTF_8)
+                : message(writer, "Order", order).toByteArray();
+        return channel.read(body, written(encoding, "other")).text();
+    }
+
+    private static List<String> warnings(LogLines log, String text) {
+        return log.all().stream()
+                .filter(line -> line.startsWith("WARN") && line.contains(text))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BINARY", "JSON"})
+    void aNewerRevisionParksOnlyAnEnumValueThatIsUsed(String encoding) {
+        FileDescriptor main = proto(
+                "proto3",
+                "enum State: NEW",
+                "Line: int32 n 1",
+                "Order: string id 1, State state 2, repeated Line lines 3, repeated State earlier 4");
+        FileDescriptor newer = proto(
+                "proto3",
+                "enum State: NEW, PAID",
+                "Line: int32 n 1, bool gift 2",
+                "Order: string id 1, State state 2, repeated Line lines 3, repeated State earlier 4, Line more 5");
+        String order =
+                "{'id': 'A', 'state': 'PAID', 'lines': [{'n': 1, 'gift': true}], 'earlier': ['PAID'], 'more': {}}";
+
+        assertThat(read(channel("id:string lines:json", main), newer, encoding, order))
+                .isEqualTo("{id=A, lines=[{'n':1}]}");
+        assertThat(read(channel("state:string", main), newer, encoding, order))
+                .contains("Order.state has an unknown enum");
+        assertThat(read(channel("earlier:json", main), newer, encoding, order))
+                .contains("Order.earlier has an unknown enum");
+    }
+
+    @Test
+    void anUnknownProto2EnumValueIsNeitherTheDefaultNorSkipped() {
+        String order = "Order: required string id 1, required State state 2, repeated State earlier 3";
+        FileDescriptor main = proto("proto2", "enum State: NEW", order);
+        FileDescriptor newer = proto("proto2", "enum State: NEW, PAID", order);
+        String paid = "{'id': 'A', 'state': 'PAID', 'earlier': ['PAID', 'NEW']}";
+        var id = channel("id:string", main);
+
+        assertThat(read(id, newer, "BINARY", paid)).isEqualTo("{id=A}");
+        assertThat(read(id, newer, "JSON", paid)).contains("unknown enum");
+        assertThat(id.read("\20\0").text()).contains("lacks the required", "Order.id");
+        assertThat(read(channel("state:string", main), newer, "BINARY", paid)).contains("unknown enum");
+        var first = lab.channel("first:string", options(main, "") + ", 'mapping': {'fields': {'first': '/earlier/0'}}");
+        assertThat(read(first, newer, "BINARY", paid)).contains("unknown enum");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BINARY", "JSON"})
+    void aListedRevisionGetsTheNamesAndDefaultsOfTheMainSchema(String encoding) {
+        FileDescriptor main = proto(
+                "proto3",
+                "enum State: NEW, SETTLED",
+                "Line: int64 cents 1, bool gift 2",
+                "Order: State state 1, repeated Line lines 2, int64 total 3, int32 reused 4");
+        FileDescriptor old = proto(
+                "proto3",
+                "enum State: NEW, PAID",
+                "Item: int32 price 1",
+                "Order: State status 1, repeated Item items 2, int64 amount 3, string removed 4");
+        var channel = lab.channel(
+                "state:string lines:json total:long amount:long reused:integer removed:string",
+                options(main, ", 'revisions': {'other': '" + resource(old) + "'}"));
+
+        assertThat(read(
+                        channel,
+                        old,
+                        encoding,
+                        "{'status': 'PAID', 'items': [{'price': 5}], 'amount': 7, 'removed': 'x'}"))
+                .isEqualTo("{state=SETTLED, lines=[{'cents':5,'gift':false}], total=7, amount=7, reused=0, removed=x}");
+        assertThat(List.of("amount", "removed", "/lines/0/price", "/items/0/cents"))
+                .allMatch(field -> channel.registered().canFill("any", field));
+    }
+
+    @Test
+    void aJsonNameFindsOnlyItsOwnField() {
+        FileDescriptor file =
+                proto("proto3", "Line: string ref 1", "Order: string ref 1 reference, Line first_line 2 head");
+        var channel = lab.channel(
+                "reference:string ref:string inner:string wrong:string",
+                options(file, "") + ", 'mapping': {'fields': {'inner': '/head/ref', 'wrong': '/head/reference'}}");
+
+        assertThat(read(channel, file, "BINARY", "{'ref': 'a', 'head': {'ref': 'b'}}"))
+                .isEqualTo("{reference=a, ref=a, inner=b}");
+        assertThat(channel.registered().canFill("any", "inner")).isTrue();
+        assertThat(channel.registered().canFill("any", "wrong")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BINARY", "JSON"})
+    void numbersHavePlainDigits(String encoding) {
+        FileDescriptor file = proto(
+                "proto3",
+                "Order: double d 1, float f 2, .google.protobuf.DoubleValue w 3, .google.protobuf.Struct s 4,"
+                        + " .google.protobuf.Value v 5, .google.protobuf.Int64Value l 6");
+        String order = "{'d': 2e23, 'f': 1e-5, 'w': 12500000.5, 's': {'a': [4711, 12500000.5, null, 'x', true]},"
+                + " 'v': 20260001, 'l': 5}";
+
+        assertThat(read(channel("d:string f:string w:string s:json v:string l:json", file), file, encoding, order))
+                .isEqualTo("{d=200000000000000000000000, f=0.00001, w=12500000.5,"
+                        + " s={'a':[4711,12500000.5,null,'x',true]}, v=20260001, l='5'}");
+    }
+
+    @Test
+    void jsonNumbersAreNotRoundedOrExpanded() {
+        FileDescriptor file = proto("proto3", "Order: .google.protobuf.Value id 1, uint64 n 2, string text 3");
+        var channel = channel("id:string text:string", file);
+
+        assertThat(read(channel, file, "JSON", "{'id': 9007199254740993, 'text': '1e99999'}"))
+                .isEqualTo("{id=9007199254740993, text=1e99999}");
+        assertThat(read(channel, file, "JSON", "{'n': '1e99999'}")).contains("too long");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BINARY", "JSON"})
+    void anAnyHasTheFieldsOfItsMessage(String encoding) {
+        FileDescriptor file = proto(
+                "proto3",
+                "Paid: string receipt_id 1, .google.protobuf.Any at 2",
+                "Order: .google.protobuf.Any detail 1");
+        var channel = lab.channel(
+                "receipt:string at:string type:string url:string",
+                options(file, "") + ", 'mapping': {'fields': {'receipt': '/detail/receiptId', 'at': '/detail/at/value',"
+                        + " 'type': '/detail/@type', 'url': '/detail/type_url'}}");
+        String order = "{'detail': {'receiptId': 'R', '@type': 'x/shop.Paid',"
+                + " 'at': {'@type': 'x/google.protobuf.Timestamp', 'value': '2026-01-02T03:04:05Z'}}}";
+
+        assertThat(read(channel, file, encoding, order))
+                .isEqualTo("{receipt=R, at=2026-01-02T03:04:05Z, type=x/shop.Paid, url=x/shop.Paid}");
+    }
+
+    @Test
+    void anAnyKeepsItsBytes() {
+        FileDescriptor with = proto("proto3", "Paid: string id 1", "Order: .google.protobuf.Any detail 1");
+        FileDescriptor without = proto("proto3", "Order: .google.protobuf.Any detail 1");
+        String order = "{'detail': {'@type': 'x/shop.Paid', 'id': 'R'}}";
+
+        assertThat(read(channel("detail:json", with), with, "BINARY", order))
+                .isEqualTo("{detail={'type_url':'x/shop.Paid','value':'CgFS','id':'R'}}");
+        var unknown = channel("detail:json", without);
+        assertThat(read(unknown, with, "BINARY", order))
+                .isEqualTo("{detail={'type_url':'x/shop.Paid','value':'CgFS'}}");
+        assertThat(read(unknown, with, "JSON", order)).contains("Any", "descriptor set");
+    }
+
+    @Test
+    void aBodyWithOnlyDefaultsGivesNoKey() {
+        var channel = channel("id:long:key", proto("proto3", "Order: int64 id 1, int64 cents 2"));
+
+        for (String body : List.of("", "\110\1")) {
+            assertThat(channel.read(body).text()).contains("empty", "correlation parameter id");
+        }
+        assertThat(channel.read(json("{'foreign': 1}").getBytes(UTF_8), written("JSON", "a"))
+                        .text())
+                .contains("sets no field");
+        assertThat(channel.read("\20\1").text()).isEqualTo("{id=0}");
+    }
+
+    @Test
+    void aBodyWithOnlyDefaultsIsDeliveredWithAWarningIfItsKeyIsElsewhere() {
+        var channel = channel("id:string:key:header rejected:boolean", proto("proto3", "Order: bool rejected 1"));
+        try (LogLines log = new LogLines()) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(channel.read(new byte[0], Map.of("id", "A")).text()).isEqualTo("{id=A, rejected=false}");
+            }
+            assertThat(warnings(log, "only defaults")).hasSize(1);
+        }
+    }
+
+    @Test
+    void anEventHasItsOwnMessageType() {
+        String events = ", 'events': {'EVENT': {'messageType': 'shop.Cancelled'}}";
+        FileDescriptor older = proto("proto3", "Order: string id 1");
+        var channel = lab.channel(
+                "id:string reason:long",
+                options(TWO_TYPES, events + ", 'revisions': {'old': '" + resource(older) + "'}"));
+        byte[] body =
+                message(TWO_TYPES, "Cancelled", "{'reason': 3, 'id': 'A'}").toByteArray();
+
+        assertThat(channel.read(body).text()).isEqualTo("{id=A, reason=3}");
+        assertThat(channel.read(body, written("BINARY", "old")).text()).isEqualTo("{id=A, reason=3}");
+        assertThat(channel.registered().canFill(channel.registered().id().key(), "reason"))
+                .isTrue();
+        assertThat(channel.registered().canFill("other", "reason")).isFalse();
+    }
+
+    @Test
+    void aWrongMessageTypeOfAnEventIsRefused() {
+        assertThatThrownBy(() ->
+                        lab.channel("id:string", options(TWO_TYPES, ", 'events': {'e': {'messageType': 'Paid'}}")))
+                .hasStackTraceContaining("unknown message type Paid")
+                .hasStackTraceContaining("shop.Cancelled");
+        assertThatThrownBy(() -> lab.channel("id:string", options(TWO_TYPES, ", 'events': {'e': {}}")))
+                .hasStackTraceContaining("schema.events.e.messageType");
+        assertThatThrownBy(() -> lab.channel(
+                        "id:string",
+                        "'deserializerType': 'avro', 'schema': {'resource': 'schemas/order.avsc',"
+                                + " 'events': {'e': {'messageType': 'Paid'}}}"))
+                .hasStackTraceContaining("is for Protobuf");
+    }
+
+    @Test
+    void eventsFromAnAttributeWithOneMessageTypeAreReportedOnce() {
+        FileDescriptor oneType = proto("proto3", "Line: int32 n 1", "Order: string id 1, Line line 2");
+        String byAttribute = ", 'eventKeyAttribute': 'type'";
+        var two = lab.channel("id:string", options(TWO_TYPES, "") + byAttribute);
+        var one = lab.channel("id:string", options(oneType, "") + byAttribute);
+        var listed = lab.channel(
+                "id:string", options(TWO_TYPES, ", 'events': {'EVENT': {'messageType': 'shop.Order'}}") + byAttribute);
+        try (LogLines log = new LogLines()) {
+            readAs(one, one);
+            readAs(listed, listed);
+            readAs(listed, one);
+            assertThat(warnings(log, "schema.events")).isEmpty();
+
+            readAs(two, two);
+            readAs(two, one);
+            assertThat(warnings(log, "schema.events")).hasSize(1);
+            readAs(one, two);
+            assertThat(warnings(log, "schema.events")).hasSize(2);
+        }
+    }
+
+    private static void readAs(ReaderLab.Channel channel, ReaderLab.Channel event) {
+        Map<String, String> attributes = Map.of("type", event.registered().id().key());
+        assertThat(channel.read(new byte[] {10, 1, 'A'}, attributes).text()).isEqualTo("{id=A}");
+    }
+
+    @Test
+    void aConfluentHeaderIsNamed() {
+        assertThat(channel("id:string", TWO_TYPES).read("\0\0\0\0\52\0\12\1A").text())
+                .contains("Confluent");
+    }
+}
