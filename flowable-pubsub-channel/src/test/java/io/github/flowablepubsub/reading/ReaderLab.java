@@ -44,8 +44,8 @@ import org.flowable.eventregistry.model.EventModel;
 
 /** A real engine whose channels are given messages directly, without Pub/Sub and the inbox. */
 public final class ReaderLab implements AutoCloseable {
-    final EventRegistryEngineConfiguration registry = new StandaloneEventRegistryEngineConfiguration();
-    final Map<Object, Object> beans = new HashMap<>();
+    public final EventRegistryEngineConfiguration registry = new StandaloneEventRegistryEngineConfiguration();
+    public final Map<Object, Object> beans = new HashMap<>();
 
     /** Stands in for Pub/Sub's schema service. */
     public volatile SchemaRevisions.Service schemas = (channel, revision) -> {
