@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record SchemaSettings(
         @Property("The .avsc file or descriptor set: a class path resource, or file:PATH.") @Nullable String resource,
         @Property("Generated Avro or Protobuf class, in place of resource.") @Nullable String className,
-        @Property(
-                        "Full name of the Protobuf message, if there are several; per event in schema.events.KEY.messageType.")
-                @Nullable
-                String messageType,
+        @Property("Full name of the Protobuf message, if the descriptor set has several.") @Nullable String messageType,
         @Property("Revision ID of this schema; * matches any. Protobuf parks revisions that match none.") @Nullable
                 String revisionId,
         @Property("By revision ID: the resource of another revision.") Map<String, String> revisions,
