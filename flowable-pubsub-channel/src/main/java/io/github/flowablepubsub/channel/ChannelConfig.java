@@ -215,6 +215,13 @@ public record ChannelConfig(
                         || channelEventTenantIdDetection.xPathExpression() != null);
     }
 
+    /** Returns the event that each message becomes, before any transformer; null if messages name their events. */
+    public @Nullable String onlyEvent() {
+        return eventKeyAttribute == null && channelEventKeyDetection != null
+                ? channelEventKeyDetection.fixedValue()
+                : null;
+    }
+
     /** Returns whether the channel can produce the given registry event, as far as its file reveals. */
     public boolean mayBring(String eventKey) {
         return correlation == null

@@ -12,45 +12,89 @@ import org.jspecify.annotations.Nullable;
  * An option of an inbound channel that has no effect unless the event declares a certain field.
  *
  * @param path the option's place in the channel file
- * @param field null if any correlation parameter will do
- * @param correlationParameter whether the field must be a correlation parameter
+ * @param description names the option with its value, for the log
+ * @param field null if any field of the kind will do
  */
 @Internal
-public record FieldOption(String path, @Nullable String field, boolean correlationParameter) {
+public record FieldOption(String path, String description, Kind kind, @Nullable String field) {
+
+    /** What the field must be. */
+    public enum Kind {
+        ANY("field"),
+        CORRELATION_PARAMETER("correlation parameter"),
+        JSON("json field");
+
+        private final String noun;
+
+        Kind(String noun) {
+            this.noun = noun;
+        }
+
+        boolean includes(EventPayload field) {
+            return switch (this) {
+                case ANY -> true;
+                case CORRELATION_PARAMETER -> field.isCorrelationParameter();
+                case JSON -> "json".equals(field.getType());
+            };
+        }
+    }
 
     /** Returns the options that take the deduplication key and the order key from a field. */
-    public static List<FieldOption> ofKeys(ChannelOptions channel) {
+    public static List<FieldOption> ofKeys(RegisteredChannel channel) {
         List<FieldOption> options = new ArrayList<>();
-        KeySource deduplication = channel.deduplication();
+        ChannelPolicy policy = channel.config().policy();
+        KeySource deduplication = channel.options().deduplication();
+        String path = "policy.deduplication.key";
         if (deduplication.type() == KeySource.Type.PAYLOAD) {
-            options.add(new FieldOption("policy.deduplication.key", deduplication.name(), false));
+            options.add(
+                    new FieldOption(path, path + " " + policy.deduplication().key(), Kind.ANY, deduplication.name()));
         } else if (deduplication.type() == KeySource.Type.CORRELATION_KEY) {
-            options.add(new FieldOption("policy.deduplication.key", null, true));
+            options.add(
+                    new FieldOption(path, path + " " + policy.deduplication().key(), Kind.CORRELATION_PARAMETER, null));
         }
-        if (channel.order().type() == KeySource.Type.PARAMETER) {
-            options.add(new FieldOption("policy.order", channel.order().name(), true));
+        KeySource order = channel.options().order();
+        if (order.type() == KeySource.Type.PARAMETER) {
+            options.add(new FieldOption(
+                    "policy.order", "policy.order " + policy.order(), Kind.CORRELATION_PARAMETER, order.name()));
         }
         return options;
     }
 
-    /**
-     * Returns the options of one mapping section, without those under its {@code events}.
-     *
-     * @param path the section's place in the channel file
-     */
-    public static List<FieldOption> ofMapping(String path, @Nullable MappingSettings section) {
+    /** Returns the options of {@code mapping} that all events share. With several events, each may use only some of them. */
+    public static List<FieldOption> ofSharedMapping(ChannelConfig channel) {
+        return ofMapping("mapping", channel.mapping());
+    }
+
+    /** Returns the options under {@code mapping.events} for one event. */
+    public static List<FieldOption> ofEventMapping(ChannelConfig channel, String eventKey) {
+        MappingSettings mapping = channel.mapping();
+        return ofMapping(
+                "mapping.events." + eventKey,
+                mapping == null ? null : mapping.events().get(eventKey));
+    }
+
+    private static List<FieldOption> ofMapping(String path, @Nullable MappingSettings section) {
         List<FieldOption> options = new ArrayList<>();
         if (section != null) {
-            new TreeSet<>(section.fields().keySet())
-                    .forEach(field -> options.add(new FieldOption(path + ".fields." + field, field, false)));
+            for (String field : new TreeSet<>(section.fields().keySet())) {
+                options.add(
+                        new FieldOption(path + ".fields." + field, "the mapping of field " + field, Kind.ANY, field));
+            }
+            for (String field : section.lists()) {
+                options.add(new FieldOption(
+                        path + ".lists", "the json field " + field + " in mapping.lists", Kind.JSON, field));
+            }
         }
         return options;
     }
 
     /** Returns whether the option has an effect on an event with these fields. */
     public boolean appliesTo(Collection<EventPayload> fields) {
-        return fields.stream()
-                .anyMatch(one -> (field == null || field.equals(one.getName()))
-                        && (!correlationParameter || one.isCorrelationParameter()));
+        return fields.stream().anyMatch(one -> (field == null || field.equals(one.getName())) && kind.includes(one));
+    }
+
+    /** Describes what the event must declare, such as "correlation parameter orderId". */
+    public String needs() {
+        return field == null ? kind.noun : kind.noun + " " + field;
     }
 }

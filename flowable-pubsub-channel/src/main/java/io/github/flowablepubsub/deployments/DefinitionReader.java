@@ -199,7 +199,7 @@ final class DefinitionReader {
         for (ChannelFile channel : channels) {
             if (channel instanceof ChannelFile.Inbound inbound) {
                 ChannelConfig.BpmnMessageTarget target = inbound.config().correlation();
-                String name = target == null ? inbound.onlyEvent() : target.messageName();
+                String name = target == null ? inbound.config().onlyEvent() : target.messageName();
                 boolean plain = target != null;
                 if (name != null
                         && (hasAppConsumers.getAsBoolean()

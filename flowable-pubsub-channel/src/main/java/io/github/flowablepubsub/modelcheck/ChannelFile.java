@@ -93,8 +93,8 @@ public sealed interface ChannelFile {
 
         /** Returns the event that each message becomes; null if messages name their events. */
         @Nullable
-        public String onlyEvent() {
-            return config().eventKeyAttribute() == null ? fixedEvent() : null;
+        String onlyEvent() {
+            return config().onlyEvent();
         }
 
         /** Returns the tenant of all its messages; null if they have none, or it is detected. */

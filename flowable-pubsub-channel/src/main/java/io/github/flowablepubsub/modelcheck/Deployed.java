@@ -67,6 +67,11 @@ public final class Deployed {
                 .findFirst();
     }
 
+    /** Returns the keys of the events of all tenants. */
+    List<String> eventKeys() {
+        return List.copyOf(events.keySet());
+    }
+
     /** Returns the keys of the events that a tenant can use. */
     List<String> eventKeys(String tenantId) {
         return events.keySet().stream()

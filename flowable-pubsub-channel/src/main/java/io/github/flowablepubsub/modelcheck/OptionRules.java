@@ -4,8 +4,10 @@ import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
 
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.FieldOption;
 import io.github.flowablepubsub.channel.MappingSettings;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.reading.FieldTypes;
@@ -26,6 +28,8 @@ record OptionRules(Deployed deployed, Inbound channel) {
     /** The sections of a channel file that have options by event key. */
     static final List<String> EVENT_SECTIONS = List.of("policy", "mapping", "schema");
 
+    private static final Origin APPLICATION = new Origin("the application's properties", "", "flowable.pubsub");
+
     private static final String NO_EFFECT = "The option has no effect.";
 
     /** Matches a step of a JSON pointer that is written as in JSONPath: {@code items[0]}, {@code items[*]} or {@code *}. */
@@ -36,24 +40,23 @@ record OptionRules(Deployed deployed, Inbound channel) {
             return Stream.empty();
         }
         List<Problem> problems = new ArrayList<>();
-        MappingSettings mapping = channel.config().mapping();
         List<EventFile> brought = brought();
-        FieldOption.ofMapping("mapping", mapping)
+        FieldOption.ofSharedMapping(channel.config())
                 .forEach(option -> field(option, brought).ifPresent(problems::add));
-        if (mapping != null) {
-            new TreeMap<>(mapping.events())
-                    .forEach((key, section) -> FieldOption.ofMapping("mapping.events." + key, section)
-                            .forEach(option ->
-                                    field(option, deployed.events(channel, key)).ifPresent(problems::add)));
+        for (String key : channel.eventSections("mapping").keySet()) {
+            FieldOption.ofEventMapping(channel.config(), key)
+                    .forEach(option ->
+                            field(option, deployed.events(channel, key)).ifPresent(problems::add));
         }
         if (!channel.isDecidedByBean() && channel.config().payloadExtractorDelegateExpression() == null) {
-            FieldOption.ofKeys(channel.registered().options())
+            FieldOption.ofKeys(channel.registered())
                     .forEach(option -> field(option, brought).ifPresent(problems::add));
         }
         if (!channel.isDecidedByBean()) {
             EVENT_SECTIONS.forEach(section -> channel.eventSections(section)
                     .forEach((key, content) ->
                             event(section + ".events." + key, key, content).ifPresent(problems::add)));
+            applicationPolicies().forEach(problems::add);
             brought.stream()
                     .filter(event -> channel.names(event.key()))
                     .flatMap(this::notInSchema)
@@ -77,8 +80,7 @@ record OptionRules(Deployed deployed, Inbound channel) {
             return Optional.empty();
         }
         String name = option.field();
-        String wanted =
-                (option.correlationParameter() ? "correlation parameter" : "field") + (name == null ? "" : " " + name);
+        String wanted = option.needs();
         boolean oneEvent = events.stream().map(EventFile::key).distinct().count() == 1;
         List<String> others = events.stream()
                 .flatMap(event -> event.fields().stream())
@@ -119,6 +121,27 @@ record OptionRules(Deployed deployed, Inbound channel) {
                         NO_EFFECT,
                         didYouMean(key, known) + "Correct the event key, or deploy the event's .event file.")
                 .until(FileKind.EVENT));
+    }
+
+    /** Reports the application's per-event policies for undefined events. All channels share them, so each gives the same problem. */
+    private Stream<Problem> applicationPolicies() {
+        Map<String, Object> own = channel.eventSections("policy");
+        List<String> known = deployed.eventKeys();
+        return new TreeMap<>(channel.config().policy().events())
+                .entrySet().stream()
+                        .filter(policy ->
+                                own.keySet().stream().map(Keys::indexed).noneMatch(policy.getKey()::equals))
+                        .filter(policy -> known.stream().map(Keys::indexed).noneMatch(policy.getKey()::equals))
+                        .filter(policy -> policy.getValue().parking().onUnknownEvent() != OnNoMatch.DISCARD)
+                        .map(policy -> APPLICATION
+                                .problem(
+                                        Code.INEFFECTIVE_OPTION,
+                                        "policy.events." + policy.getKey(),
+                                        "Event " + policy.getKey() + " has no definition.",
+                                        NO_EFFECT,
+                                        didYouMean(policy.getKey(), known)
+                                                + "Correct the event key, or deploy the event's .event file.")
+                                .until(FileKind.EVENT));
     }
 
     /** Returns whether a policy is meant to dispose of the messages of an event that is left undefined on purpose. */

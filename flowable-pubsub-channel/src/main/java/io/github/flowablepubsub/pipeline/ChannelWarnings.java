@@ -1,11 +1,9 @@
 package io.github.flowablepubsub.pipeline;
 
-import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.FieldOption;
 import io.github.flowablepubsub.channel.KeySource;
-import io.github.flowablepubsub.channel.MappingSettings;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.NearMiss;
@@ -108,8 +106,8 @@ final class ChannelWarnings {
     }
 
     /**
-     * Warns about options that name fields which the event lacks. Events are deployed apart from channels, so this
-     * can't be checked at deployment.
+     * Warns about options that name fields which the event lacks. Unlike the model check, this knows which events a channel really
+     * brings, and what its beans add.
      *
      * @param result the event after the application's beans, which may add fields
      */
@@ -120,61 +118,17 @@ final class ChannelWarnings {
         List<EventPayload> fields = new ArrayList<>(event.model().getPayload());
         result.getPayloadInstances().forEach(field -> fields.add(field.getEventPayloadDefinition()));
         String key = event.model().getKey();
-        for (String option : unmatchedOptions(channel, key, fields)) {
-            log.warn(
-                    "Channel {}: {} has no effect on event {}, which does not declare it. Correct the name, or add it to the event definition",
-                    channel.id(),
-                    option,
-                    key);
+        List<FieldOption> options = new ArrayList<>(FieldOption.ofKeys(channel));
+        if (channel.config().onlyEvent() != null) {
+            options.addAll(FieldOption.ofSharedMapping(channel.config()));
         }
-    }
-
-    private static List<String> unmatchedOptions(
-            RegisteredChannel channel, String eventKey, List<EventPayload> fields) {
-        ChannelConfig config = channel.config();
-        List<String> names = fields.stream().map(EventPayload::getName).toList();
-        List<String> parameters = fields.stream()
-                .filter(EventPayload::isCorrelationParameter)
-                .map(EventPayload::getName)
-                .toList();
-        List<String> options = new ArrayList<>();
-        KeySource deduplication = channel.options().deduplication();
-        if (namesNoneOf(deduplication, KeySource.Type.PAYLOAD, names)
-                || (deduplication.type() == KeySource.Type.CORRELATION_KEY && parameters.isEmpty())) {
-            options.add("policy.deduplication.key "
-                    + config.policy().deduplication().key());
-        }
-        if (namesNoneOf(channel.options().order(), KeySource.Type.PARAMETER, parameters)) {
-            options.add("policy.order " + config.policy().order());
-        }
-        Mapping mapping = mappedFor(config, eventKey);
-        mapping.fields().keySet().stream()
-                .filter(name -> !names.contains(name))
-                .forEach(name -> options.add("the mapping of field " + name));
-        mapping.lists().stream()
-                .filter(name -> fields.stream()
-                        .noneMatch(field -> field.getName().equals(name) && "json".equals(field.getType())))
-                .forEach(name -> options.add("the json field " + name + " in mapping.lists"));
-        return options;
-    }
-
-    private static boolean namesNoneOf(KeySource option, KeySource.Type type, List<String> names) {
-        return option.type() == type && !names.contains(option.name());
-    }
-
-    /**
-     * Returns the mapping whose fields the event must declare. In a channel with several events the shared fields are
-     * left out, because each event may use only some.
-     */
-    private static Mapping mappedFor(ChannelConfig config, String eventKey) {
-        MappingSettings mapping = config.mapping();
-        ChannelConfig.KeyDetection detection = config.channelEventKeyDetection();
-        if (mapping == null) {
-            return Mapping.NONE;
-        } else if (config.eventKeyAttribute() == null && detection != null && detection.fixedValue() != null) {
-            return mapping.of(eventKey);
-        }
-        MappingSettings event = mapping.events().get(eventKey);
-        return event == null ? Mapping.NONE : event.of(eventKey);
+        options.addAll(FieldOption.ofEventMapping(channel.config(), key));
+        options.stream()
+                .filter(option -> !option.appliesTo(fields))
+                .forEach(option -> log.warn(
+                        "Channel {}: {} has no effect on event {}, which does not declare it. Correct the name, or add it to the event definition",
+                        channel.id(),
+                        option.description(),
+                        key));
     }
 }

@@ -21,6 +21,7 @@ import io.github.flowablepubsub.server.ModelAssertions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.junit.jupiter.api.AfterAll;
@@ -230,6 +231,19 @@ class ModelCheckTest {
 
             node.deployProcess(CORRECT).pubsub.start();
             assertThat(node.pubsub.isRunning()).isTrue();
+        }
+    }
+
+    @Test
+    void aPolicyOfTheApplicationForAnUndefinedEventIsOneFinding() {
+        shop.deploy(PAYMENTS, PAYMENTS.replace("in-paid", "second"), PAID, CORRECT);
+        Map<String, String> defaults =
+                Map.of("policy.events.payed.expectWithin", "PT1H", "policy.events.paid.cardinality", "one");
+        try (Node node = shop.node(settings -> settings.setChannelDefaults(defaults))) {
+            assertThat(node.pubsub.inbox().checkModels())
+                    .singleElement()
+                    .asString()
+                    .contains("policy.events.payed", "Did you mean paid?");
         }
     }
 

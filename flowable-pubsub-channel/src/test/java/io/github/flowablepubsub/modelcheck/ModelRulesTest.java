@@ -358,6 +358,7 @@ class ModelRulesTest {
                                 "policy.deduplication.key",
                                 "field eventId",
                                 "'policy': {'deduplication': {'key': 'payload:eventId'}}"),
+                        option("mapping.lists", "json field amount", "'mapping': {'lists': ['amount']}"),
                         option(
                                 "policy.order",
                                 "correlation parameter amount",
