@@ -66,6 +66,8 @@
     <tests.excluded>none</tests.excluded>
     <!-- The tag of long tests, which are left out as well. The all-tests profile includes them. -->
     <tests.extended>extended</tests.extended>
+    <!-- The tag of the tests that the starter repeats under Spring Boot, which only the all-tests profile does. -->
+    <tests.repeated>spring-boot</tests.repeated>
     <!-- Logs go to target/surefire-reports/<class>-output.txt. The console keeps the summary and the failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <tests.forks>3</tests.forks>
@@ -201,6 +203,9 @@
           <version>3.5.4</version>
           <configuration>
             <argLine>@{tests.agent} -Xmx1g ${tests.jvm} -Duser.timezone=Pacific/Auckland</argLine>
+            <systemPropertyVariables>
+              <tests.extended>${tests.extended}</tests.extended>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- Most tests wait for databases and threads: several processes at once, each with databases of its own. -->
             <forkCount>${tests.forks}</forkCount>
@@ -390,6 +395,7 @@
       </activation>
       <properties>
         <tests.extended>none</tests.extended>
+        <tests.repeated>none</tests.repeated>
       </properties>
     </profile>
     <!-- Without compiled tests, their dependencies look unused. -->

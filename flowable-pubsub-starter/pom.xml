@@ -283,6 +283,7 @@
                 <dependency>io.github.flowablepubsub:flowable-pubsub-channel:test-jar</dependency>
               </dependenciesToScan>
               <groups>spring-boot &amp; (${groups})</groups>
+              <excludedGroups>${tests.excluded},${tests.extended},${tests.repeated}</excludedGroups>
               <includes>
                 <include>**/*Test.java</include>
               </includes>

@@ -222,6 +222,7 @@ class ChannelDeploymentTest {
 
     /** What a renamed key leaves: Flowable keeps the old definition, and registers it at every start. */
     @Test
+    @Tag("extended")
     void ofTwoChannelsOnASubscriptionTheOneDeployedLastConsumes_untilItIsUndeployed() {
         deploy("alt", "a-sub");
         awaitConsumers("a-sub");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How problems of a file are told: all at once, short, and harmless whatever the file says. */
@@ -51,6 +52,8 @@ class ChannelProblemsTest {
     }
 
     @Test
+    @Tag("extended")
+    @Tag("once")
     void hostileFilesGiveShortMessages() {
         String deep = "[".repeat(400) + "]".repeat(400);
         String wide = "{'a': 1, '" + "b".repeat(40_000) + "': '" + "c".repeat(100_000) + "'}";

@@ -20,6 +20,7 @@ class NoMatchDetailTest {
     @EnumSource(
             value = TestDatabase.class,
             names = {"POSTGRES", "MARIADB"})
+    @Tag("extended")
     void whatIsKnownOfTheKeyStandsInTheRow(TestDatabase kind) {
         try (Lab lab = Lab.start(kind)) {
             lab.node.deployEvents(Map.of("f.event", Models.event("auftragBegonnen")));

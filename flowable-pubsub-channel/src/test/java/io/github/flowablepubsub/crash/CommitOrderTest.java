@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * that they had seen, and passed by what committed later with a lower one.
  */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
 class CommitOrderTest {
 
     private static final Duration SHORT = Duration.ofMillis(100);

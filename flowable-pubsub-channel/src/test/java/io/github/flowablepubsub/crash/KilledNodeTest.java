@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node's JVM is killed with SIGKILL before and after each commit on a message's way, on servers that outlive it. */
+@Tag("extended")
 class KilledNodeTest {
 
     /** As many as relay threads, so that all of them are in the middle of one. */
@@ -68,7 +69,6 @@ class KilledNodeTest {
     }
 
     @Tag("once")
-    @Tag("extended")
     @Test
     void storedButNotAckedIsRecognisedWhenItComesAgain() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
@@ -94,7 +94,6 @@ class KilledNodeTest {
     }
 
     @Tag("once")
-    @Tag("extended")
     @Test
     void notStoredComesAgain() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {
@@ -121,7 +120,6 @@ class KilledNodeTest {
 
     /** A process that takes all memory kills its node. Each attempt must count, or the message kills one node after the other. */
     @Tag("nothing-stops-the-rest")
-    @Tag("extended")
     @Test
     void aNodeThatDiesInTheMiddleOfAProcessCountsAsItsFailure() {
         try (Setting setting = new Setting(TestDatabase.POSTGRES)) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Guarantee "no missed wake-up": no wake-up is lost, whatever the order of steps; nothing here is found by a sweep, for there is none. */
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class WakeUpRaceTest {
 
     /**

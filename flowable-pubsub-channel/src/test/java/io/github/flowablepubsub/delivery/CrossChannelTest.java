@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What goes beyond one lane or one channel. */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("one-transaction")
+@Tag("extended")
 public class CrossChannelTest {
 
     private static final String UNIQUE_START =

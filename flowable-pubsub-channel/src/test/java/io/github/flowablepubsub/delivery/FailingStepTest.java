@@ -64,6 +64,7 @@ class FailingStepTest {
     }
 
     @Test
+    @Tag("extended")
     void slowInfrastructureFailuresBackOff() {
         lab.channel("orders", "{'retry': {'initialDelay': 'PT0.01S'}}");
         lab.onStep("order", execution -> {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
+@Tag("extended")
 public class HarmfulMessageTest {
 
     /** Near to the most that Pub/Sub takes. */

@@ -140,6 +140,7 @@ class OrderTest {
 
     /** Held back until all are stored: what one node has stored can else be done before the other stores the older one. */
     @Test
+    @Tag("extended")
     void startedComesBeforeCompleted_onTwoNodesWithFourThreadsEach() throws Exception {
         List<String> orders = IntStream.range(0, 30).mapToObj(i -> "z" + i).toList();
         orders.forEach(order -> lab.startOrder("beobachten", order));

@@ -192,6 +192,7 @@ class FieldCasesTest {
     /** Small messages and more duplicates than messages: each once, and new ones are not kept waiting. */
     // Regression test for google-cloud-java#2465
     @Test
+    @Tag("extended")
     void moreThanHalfAreDuplicates_eachMovesOnceAndNewOnesGoThrough() {
         lab.channel("klein", "{}");
         int count = 100;

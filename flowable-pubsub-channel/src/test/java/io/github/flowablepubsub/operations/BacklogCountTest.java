@@ -20,6 +20,7 @@ class BacklogCountTest {
         """;
 
     @Test
+    @Tag("extended")
     void oneChannelsBacklogDoesNotHideAnothers() {
         try (Lab lab = Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setAutoStart(false))) {
             lab.inbox.sql(PARKED.formatted("large", TableState.MAX_ROWS));

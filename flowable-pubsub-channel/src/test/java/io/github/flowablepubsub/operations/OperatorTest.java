@@ -31,6 +31,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -200,6 +201,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("extended")
     void manyAreTriedAgainOrDiscardedPageByPage() {
         List<String> messages = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
@@ -231,6 +233,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("extended")
     void whatManyAreIsSaidByTheirChannel_andByStatesThatAreNotFinal() {
         parkForNobody(MANY);
         InboxFilter filter = InboxFilter.PARKED.withChannel("niemand");
@@ -248,6 +251,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("extended")
     void whatIsHeldBackIsDiscardedWithTheRest_notDelivered() {
         lab.channel("reihe", "{}", "{\"jsonField\": \"typ\"}");
         List<String> ids = new ArrayList<>();

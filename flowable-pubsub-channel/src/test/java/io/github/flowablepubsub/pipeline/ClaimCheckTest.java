@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A message that only refers to its body. */
@@ -94,6 +95,7 @@ class ClaimCheckTest {
     }
 
     @Test
+    @Tag("extended")
     void whatCanNeverBeFetchedIsParkedAtLast_andHoldsNobodyBack() {
         Storage storage = new Storage(Map.of("large-orders/there.json", "{\"positionen\": 1}"));
         try (Lab lab = start(storage, "{\"initialDelay\": \"PT0.1S\", \"giveUpAfter\": \"PT3S\"}")) {

@@ -25,6 +25,7 @@ import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,7 @@ class BodiesTest {
     }
 
     @Test
+    @Tag("extended")
     void nineMegabytesOfLineItemsPass() {
         String body = "{'items':[" + "{'sku':'A-12345','qty':2,'price':19.90},".repeat(225_000) + "{}]}";
         assertThat(lab.channel("all::full", "").read("\uFEFF" + body).text().equals("{all=" + body + "}"))

@@ -159,6 +159,8 @@ class XmlInputTest {
 
     /** Nesting, names, attributes and texts without end. */
     @Test
+    @Tag("extended")
+    @Tag("once")
     void xmlThatIsTooMuchEndsSoon() {
         String attributes =
                 IntStream.range(0, 500_000).mapToObj(i -> " a" + i + "=\"\"").collect(Collectors.joining());

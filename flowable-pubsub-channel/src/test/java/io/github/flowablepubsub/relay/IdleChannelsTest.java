@@ -28,6 +28,7 @@ class IdleChannelsTest {
     private static final int CHANNELS = 30;
 
     @Test
+    @Tag("extended")
     void idleChannelsHaveNoStatementsOrThreadsOfTheirOwn() {
         Database database = TestDatabase.H2.create();
         List<String> statements = Collections.synchronizedList(new ArrayList<>());

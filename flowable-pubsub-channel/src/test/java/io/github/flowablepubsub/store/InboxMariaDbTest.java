@@ -4,6 +4,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
 class InboxMariaDbTest extends InboxContract {
 
     InboxMariaDbTest() {

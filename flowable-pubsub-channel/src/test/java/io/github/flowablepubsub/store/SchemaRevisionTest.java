@@ -90,6 +90,7 @@ class SchemaRevisionTest {
 
     /** Every statement queues behind an exclusive lock that is being waited for. */
     @Test
+    @Tag("extended")
     void anUpgradeThatWaitsForALongTransactionLetsOtherNodesWork() throws Exception {
         Database database = TestDatabase.POSTGRES.create();
         try (Node node = Node.start(database, Node.settings(server.endpoint()).setAutoStart(false));

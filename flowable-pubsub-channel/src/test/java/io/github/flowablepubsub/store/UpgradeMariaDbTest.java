@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** From the first tables that MariaDB had, which are of the second version. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
 class UpgradeMariaDbTest {
 
     @Test

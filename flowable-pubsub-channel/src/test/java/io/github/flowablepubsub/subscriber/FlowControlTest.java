@@ -24,6 +24,7 @@ class FlowControlTest {
 
     /** A message that is leased but unread is not extended, and each expiry of its lease is a delivery attempt. */
     @Test
+    @Tag("extended")
     void pubSubLeasesNoMoreThanTheNodeCanHold() {
         try (BillingLab lab = new BillingLab(settings -> settings.setMaxMessageMemory(OF_A_256_MB_HEAP))) {
             lab.channel("slow", DIRECT, "{}", FIVE_ATTEMPTS);
@@ -62,6 +63,7 @@ class FlowControlTest {
     }
 
     @Test
+    @Tag("extended")
     void aReplacedStreamCountsWhatTheNodeStillHolds_andGetsItsFullLimitBack() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", DIRECT, "{'maxOutstandingMessages': 10}");
@@ -106,6 +108,7 @@ class FlowControlTest {
     }
 
     @Test
+    @Tag("extended")
     void aChannelResumesWithinItsBacklogLimitWhenNothingIsOpen() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", "{}", "{'pauseAtBacklog': 20}");

@@ -55,6 +55,7 @@ class NackOrderTest {
 
     /** Each stream has its own queue for a key, so copies from before and after a nack are handled side by side. */
     @Test
+    @Tag("extended")
     void parallelStreamsKeepSuccessorsBehindAMessageWithoutAReceiver() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel(

@@ -71,6 +71,7 @@ class RestoredOptionsTest {
     }
 
     @Test
+    @Tag("extended")
     void aConsumerPausesAtItsBacklogUntilLessThanHalfIsLeft() {
         lab.server.createTopic("backlog");
         lab.server.createSubscription("backlog-sub", "backlog");

@@ -114,6 +114,7 @@ class StoreThenAckTest {
 
     // Regression test for spring-attic/spring-cloud-gcp#2615
     @Test
+    @Tag("extended")
     void nothingIsAckedWhileTheDatabaseRefusesInserts() {
         outage(() -> fragile.refuse(FragileSource::storesMessages, new SQLException("gone", "08006")));
     }
@@ -195,6 +196,7 @@ class StoreThenAckTest {
 
     // Regression test for google-cloud-java#3752
     @Test
+    @Tag("extended")
     void aStopIsBoundedAndTheRestartFindsEverything() {
         start();
         startOrders(0, 50);

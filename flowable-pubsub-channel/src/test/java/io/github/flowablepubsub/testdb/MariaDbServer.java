@@ -10,11 +10,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import org.apache.ibatis.datasource.unpooled.UnpooledDataSource;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A MariaDB server with its own defaults, which commit durably. */
@@ -47,7 +44,7 @@ final class MariaDbServer {
             }
             DB database = DB.newEmbeddedDB(builder.build());
             this.url = "jdbc:mariadb://127.0.0.1:" + builder.getPort() + "/";
-            start(database);
+            database.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (ManagedProcessException e) {
@@ -56,26 +53,7 @@ final class MariaDbServer {
         MariaDbTimeZone.load(url, Hostility.ZONE);
     }
 
-    /** The library waits for half a minute; on a busy machine the server may come later. */
-    private void start(DB database) throws ManagedProcessException {
-        try {
-            database.start();
-        } catch (ManagedProcessException late) {
-            try {
-                Awaitility.await()
-                        .atMost(Duration.ofMinutes(1))
-                        .ignoreExceptions()
-                        .until(() -> {
-                            execute(url, "select 1");
-                            return true;
-                        });
-            } catch (ConditionTimeoutException e) {
-                throw late;
-            }
-        }
-    }
-
-    /** Its port was free when it was chosen; another process may have it by now. */
+    /** Another process may have taken the chosen port, and the library ends a server that is not up within half a minute. */
     private static MariaDbServer start(int tries) {
         for (int i = 1; ; i++) {
             try {

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.testdb;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.util.UUID;
 
 /** Kinds of databases; each call gives an empty one. */
@@ -23,6 +25,7 @@ public enum TestDatabase {
 
     /** An empty database as most apps have it. */
     public Database create() {
+        assumeIncluded();
         return switch (this) {
             case H2 -> new Database(this, newH2Url(), false);
             case POSTGRES -> new Database(this, PostgresServer.current().create(newName()), false);
@@ -36,6 +39,7 @@ public enum TestDatabase {
      * has the inbox's name, must not be touched.
      */
     public Database createHostile() {
+        assumeIncluded();
         Database database =
                 switch (this) {
                     case H2 -> new Database(this, newH2Url() + ";IGNORECASE=TRUE", true);
@@ -46,6 +50,12 @@ public enum TestDatabase {
                 };
         Hostility.prepare(database);
         return database;
+    }
+
+    /** Skips the calling test on a further database, unless all tests run: starting its server takes long. */
+    private void assumeIncluded() {
+        boolean quickRun = "extended".equals(System.getProperty("tests.extended"));
+        assumeTrue(!quickRun || this == H2 || this == POSTGRES, this + " is tested with -Pall-tests");
     }
 
     String driver(String url) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class LostWakeUpExpiryTest {
 
     @Test
+    @Tag("extended")
     void onlyAReceiverThatAppearedInTimeGetsTheMessage() {
         try (BillingLab lab = new BillingLab();
                 Node dying = Node.start(

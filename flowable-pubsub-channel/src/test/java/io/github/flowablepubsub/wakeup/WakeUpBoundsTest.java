@@ -91,6 +91,7 @@ class WakeUpBoundsTest {
     }
 
     @Test
+    @Tag("extended")
     void aSubscriptionThatTakesOneOfManyLooksAtEachOnce() {
         String any = Models.catchEvent("warten")
                 .replace("<flowable:eventCorrelationParameter name=\"auftragId\" value=\"${auftragId}\"/>", "");

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventregistry.api.EventRepositoryService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -78,6 +79,7 @@ class AlarmsTest {
 
     /** One message is delivered, one parked, one fails: then every metric is there. */
     @Test
+    @Tag("extended")
     void everyMetricOfRulesAndDashboardIsInAScrape() throws IOException {
         Set<String> asked = new TreeSet<>(namesIn(RULES));
         asked.addAll(namesIn(DASHBOARD));

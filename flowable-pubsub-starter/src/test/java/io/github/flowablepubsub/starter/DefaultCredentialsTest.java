@@ -94,6 +94,7 @@ class DefaultCredentialsTest {
     }
 
     @Test
+    @Tag("extended")
     void aBeanThatOneChannelNamesIsNotTheIdentityOfOthers(CapturedOutput log) {
         try (CloudApp app = app(Map.of("partner", CloudApp.provider("partner")))) {
             app.inbound("theirs", CloudApp.naming("partner"));
@@ -109,6 +110,7 @@ class DefaultCredentialsTest {
     }
 
     @Test
+    @Tag("extended")
     void ofTwoBeansTheOneThatNoChannelNamesIsTheDefault(CapturedOutput log) {
         try (CloudApp app = app(Map.of("partner", CloudApp.provider("partner"), "own", CloudApp.provider("own")))) {
             awaitToken(CloudApp.SUBSCRIPTION, "fallback");

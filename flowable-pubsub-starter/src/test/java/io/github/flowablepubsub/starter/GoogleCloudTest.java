@@ -112,6 +112,7 @@ class GoogleCloudTest {
     }
 
     @Test
+    @Tag("extended")
     void aLostPublishRequestIsRetriedWithinTheTimeout() {
         google.attempts.clear();
         google.loseNextPublish.set(true);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("extended")
     void aParkedMessageIsAWarningAndTheNodeIsUp() {
         try (ConfigurableApplicationContext app = testApp.run(
                 "--flowable.pubsub.policy.buffer.time-to-live=0s",
@@ -62,6 +64,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("extended")
     void eachLimitGivesItsStatusAndTheWorstCounts() {
         try (ConfigurableApplicationContext app = testApp.run(
                 "--flowable.pubsub.health.consumer-status=DISCONNECTED",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Bean;
@@ -53,6 +54,7 @@ class HookBeansTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"afterStore", "afterCorrelation"})
+    @Tag("extended")
     void hooksRunInOrder_andAJdbcTemplateJoinsTheirTransaction(String ack) {
         try (TestApp app = new TestApp();
                 var context = app.run(

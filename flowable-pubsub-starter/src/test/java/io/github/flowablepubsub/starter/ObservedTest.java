@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -171,6 +172,7 @@ class ObservedTest {
     }
 
     @Test
+    @Tag("extended")
     void theTableHasGauges() {
         try (ConfigurableApplicationContext app = run(Registry.class)) {
             MeterRegistry registry = app.getBean(MeterRegistry.class);

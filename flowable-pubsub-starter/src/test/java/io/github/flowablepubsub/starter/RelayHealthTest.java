@@ -18,6 +18,7 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -59,6 +60,7 @@ class RelayHealthTest {
     }
 
     @Test
+    @Tag("extended")
     void stuckDeliveriesAreCountedAndTheRelayGrowsByDefault() {
         CountDownLatch service = new CountDownLatch(1);
         try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=2s")) {
@@ -105,6 +107,7 @@ class RelayHealthTest {
     }
 
     @Test
+    @Tag("extended")
     void aStreamThatWithheldMessagesIsReported_andAnIdleOneIsNot() {
         try (var app = testApp.run("--flowable.pubsub.subscriber.max-silence=3s")) {
             PubSubRuntime runtime = app.getBean(PubSubEngineConfigurator.class).runtime();

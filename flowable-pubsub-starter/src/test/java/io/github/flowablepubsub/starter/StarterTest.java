@@ -23,6 +23,7 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,6 +114,7 @@ class StarterTest {
     }
 
     @Test
+    @Tag("extended")
     void healthIsDownWithinSecondsWhenPubSubRefusesTheSubscriptionAndUpAgainAfterwards() {
         try (ConfigurableApplicationContext app = testApp.run()) {
             HealthView health = new HealthView(app.getBean("flowablePubSubHealthIndicator"));
@@ -137,6 +139,7 @@ class StarterTest {
 
     /** On a new database and on one that has channels; the app's files are deployed as ever. */
     @Test
+    @Tag("extended")
     void canBeSwitchedOffAndOnAgain() {
         String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         try (ConfigurableApplicationContext app = testApp.run(database, "--flowable.pubsub.enabled=false")) {
@@ -175,6 +178,7 @@ class StarterTest {
 
     /** Flowable keeps the definition of a file that was there once. */
     @Test
+    @Tag("extended")
     void startsWithAnOldChannelWhosePropertyIsGone_andHealthTells() {
         String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         testApp.run(database).close();

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringBootConfiguration;
@@ -332,6 +333,7 @@ class InboxEndpointTest {
     }
 
     @Test
+    @Tag("extended")
     void thePageOfTheConsoleIsServedBesideIt_andTellsHowTheChannelsAre() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             Map<String, String> files = Map.of(

@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
@@ -52,6 +53,7 @@ class StoryTest {
     }
 
     @Test
+    @Tag("extended")
     void leavesADoubleTokenForWhoeverWantsToRepairIt(CapturedOutput output) {
         ConfigurableApplicationContext context =
                 SampleApplication.builder().run(h2("ambiguous"), "--sample.leave-ambiguous=true", "--sample.exit=true");
@@ -64,6 +66,7 @@ class StoryTest {
 
     /** What stays is met again: topic, subscription, tables and the messages of the first run are there already. */
     @Test
+    @Tag("extended")
     void endsWellTwiceOnPostgresAndAnEmulator(CapturedOutput output) throws IOException {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start();
                 PubSubServer emulator = PubSubServer.start()) {
@@ -86,6 +89,7 @@ class StoryTest {
 
     /** The completion that nobody waits for is not parked in time. */
     @Test
+    @Tag("extended")
     void aDeviationFailsTheStory(CapturedOutput output) {
         ConfigurableApplicationContext context = SampleApplication.builder()
                 .run(h2("deviation"), "--sample.time-to-live=PT1H", "--sample.deadline=5s", "--sample.exit=true");
