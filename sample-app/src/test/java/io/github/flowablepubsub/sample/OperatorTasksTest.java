@@ -438,6 +438,29 @@ class OperatorTasksTest {
 
     @Test
     @Order(11)
+    void theOverviewShowsAModelFinding() throws IOException {
+        String parameter = MARKUP.replace("<", "&lt;");
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString(
+                        "refund.bpmn20.xml",
+                        MODEL.formatted("refund", "Refund", "Await payment")
+                                .replaceFirst("<flowable:eventCorrelationParameter .*/>", "")
+                                .replace("name=\"orderId\"", "name=\"" + parameter + "\""))
+                .deploy();
+        soon().until(() -> inbox.modelFindings().size() == 2);
+
+        open("");
+        assertThat(sees("2 model findings.*MISSING_CORRELATION in refund.bpmn20.xml, at payment"))
+                .contains("It takes any order's message.", MARKUP);
+        assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
+                .isNull();
+        assertThat(health()).contains("MISSING_CORRELATION");
+        isAccessible("model-findings");
+    }
+
+    @Test
+    @Order(12)
     void aUserWithoutARoleGetsAPageThatSaysSo() throws IOException {
         app.getBean(UserDetailsManager.class)
                 .createUser(User.withUsername(MARKUP)
