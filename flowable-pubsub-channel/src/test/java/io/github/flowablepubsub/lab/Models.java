@@ -132,6 +132,29 @@ public final class Models {
                 .formatted(eventKey);
     }
 
+    /** An outbound channel for the topic of the same name, with the order's id as ordering key. */
+    public static String outbound(String key, String publisher) {
+        return """
+                {"key": "%s", "channelType": "outbound", "type": "pubsub", "topic": "%s",
+                 "orderingKey": {"eventField": "auftragId"}, "publisher": %s}
+                """
+                .formatted(key, key, publisher);
+    }
+
+    /** Sends an {@link #event} whose text is the task's id. */
+    public static String sendTask(String id, String eventKey, String channelKey, String moreExtensions) {
+        return """
+                <serviceTask id="%s" flowable:type="send-event"><extensionElements>
+                  <flowable:eventType>%s</flowable:eventType>
+                  <flowable:channelKey>%s</flowable:channelKey>
+                  <flowable:eventInParameter source="${auftragId}" target="auftragId"/>
+                  <flowable:eventInParameter source="%s" target="text"/>
+                  %s
+                </extensionElements></serviceTask>
+                """
+                .formatted(id, eventKey, channelKey, id, moreExtensions);
+    }
+
     /** An event type with {@code auftragId} as correlation parameter. */
     public static String event(String key) {
         return """

@@ -7,6 +7,7 @@ import com.google.pubsub.v1.Schema;
 import com.google.pubsub.v1.SchemaSettings;
 import com.google.pubsub.v1.Topic;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -60,10 +61,10 @@ public final class PubSubServer implements AutoCloseable {
     private final Timers timers;
     private final Server server;
 
-    private PubSubServer(int port, InstantSource clock) {
+    private PubSubServer(int port, InstantSource clock, List<ServerInterceptor> interceptors) {
         registry = new Registry(clock);
         timers = new Timers(registry::sweep);
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback(), port))
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(loopback(), port))
                 .maxInboundMessageSize(MAX_INBOUND_BYTES)
                 // Clients may be configured to any HTTP/2 keep-alive; a test server has no reason to hang up on them.
                 .permitKeepAliveTime(1, TimeUnit.MILLISECONDS)
@@ -71,8 +72,9 @@ public final class PubSubServer implements AutoCloseable {
                 .addService(new PublisherService(registry))
                 .addService(new SubscriberService(registry, timers))
                 .addService(schemas)
-                .addService(new IamService().definition())
-                .build();
+                .addService(new IamService().definition());
+        interceptors.forEach(builder::intercept);
+        server = builder.build();
     }
 
     /**
@@ -102,7 +104,16 @@ public final class PubSubServer implements AutoCloseable {
      * @throws UncheckedIOException if it cannot listen there, for instance because the port is taken
      */
     public static PubSubServer start(int port, InstantSource clock) {
-        PubSubServer result = new PubSubServer(port, clock);
+        return start(port, clock, List.of());
+    }
+
+    /** Starts a server on a free port whose calls pass through the interceptor, which can inject faults. */
+    static PubSubServer start(ServerInterceptor interceptor) {
+        return start(0, InstantSource.system(), List.of(interceptor));
+    }
+
+    private static PubSubServer start(int port, InstantSource clock, List<ServerInterceptor> interceptors) {
+        PubSubServer result = new PubSubServer(port, clock, interceptors);
         try {
             result.server.start();
         } catch (IOException e) {
