@@ -2,6 +2,7 @@ package io.github.flowablepubsub.connection;
 
 import io.github.flowablepubsub.Internal;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /** Suggests a fix for a failed Pub/Sub call, by its gRPC status. */
 @Internal
@@ -12,12 +13,17 @@ public final class Advice {
     public static final String NETWORK = "check the endpoint, the network and any proxy in between";
 
     private static final String QUOTA = "a Pub/Sub quota is exhausted: lower the rate, or raise the project's quota";
+    private static final String SCOPES =
+            "add the OAuth scope https://www.googleapis.com/auth/pubsub to the credentials, VM or node pool";
+    private static final String REGION =
+            "set connection.endpoint to the endpoint of a region that the topic's message storage policy allows";
 
     private Advice() {}
 
     public static String forPublish(Status status) {
-        if (isAboutCredentials(status)) {
-            return CREDENTIALS;
+        String general = forAnyCall(status);
+        if (general != null) {
+            return general;
         }
         return switch (status.getCode()) {
             case NOT_FOUND -> "create the topic, or correct its name or project";
@@ -32,8 +38,9 @@ public final class Advice {
     }
 
     public static String forPull(Status status) {
-        if (isAboutCredentials(status)) {
-            return CREDENTIALS;
+        String general = forAnyCall(status);
+        if (general != null) {
+            return general;
         }
         return switch (status.getCode()) {
             case NOT_FOUND -> "create the subscription";
@@ -45,9 +52,16 @@ public final class Advice {
         };
     }
 
-    /** Returns whether a status is a credentials failure. gRPC may report a failed token refresh as UNAVAILABLE. */
-    private static boolean isAboutCredentials(Status status) {
-        return status.getCode() == Status.Code.UNAUTHENTICATED
-                || String.valueOf(status.getDescription()).startsWith("Credentials failed");
+    /** Returns advice for failures that their code alone would misjudge, or null. */
+    private static @Nullable String forAnyCall(Status status) {
+        String description = String.valueOf(status.getDescription());
+        // gRPC may report a failed token refresh as UNAVAILABLE.
+        if (status.getCode() == Status.Code.UNAUTHENTICATED || description.startsWith("Credentials failed")) {
+            return CREDENTIALS;
+        }
+        if (description.contains("insufficient authentication scopes")) {
+            return SCOPES;
+        }
+        return description.contains("message storage policy") ? REGION : null;
     }
 }

@@ -1,0 +1,44 @@
+package io.github.flowablepubsub.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The descriptions are parts of Google's error texts. */
+class AdviceTest {
+
+    private static List<String> forBothDirections(Status status) {
+        return List.of(Advice.forPublish(status), Advice.forPull(status));
+    }
+
+    @Test
+    void missingScopesAreNoMissingRole() {
+        Status status = Status.PERMISSION_DENIED.withDescription("Request had insufficient authentication scopes.");
+
+        assertThat(forBothDirections(status)).allSatisfy(advice -> assertThat(advice)
+                .contains("https://www.googleapis.com/auth/pubsub")
+                .doesNotContain("roles/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "due a message storage policy on the topic that would require the messages to be forwarded",
+                "The topic's message storage policy requires enforcement in transit"
+            })
+    void aStoragePolicyNeedsARegionalEndpoint(String description) {
+        assertThat(forBothDirections(Status.FAILED_PRECONDITION.withDescription(description)))
+                .allSatisfy(advice -> assertThat(advice).contains("connection.endpoint"));
+    }
+
+    @Test
+    void otherDescriptionsFollowTheStatusCode() {
+        assertThat(forBothDirections(Status.PERMISSION_DENIED.withDescription("User not authorized")))
+                .allSatisfy(advice -> assertThat(advice).contains("roles/pubsub."));
+        assertThat(Advice.forPull(Status.FAILED_PRECONDITION)).contains("pull subscription");
+    }
+}
