@@ -146,7 +146,7 @@ final class ChannelCredentials {
             return provider;
         }
         if (bean instanceof Credentials credentials) {
-            // Avoid FixedCredentialsProvider, whose hash code changes with each refreshed token.
+            // Not a FixedCredentialsProvider, whose equality depends on the current token.
             return () -> credentials;
         }
         throw new FlowableIllegalArgumentException("Channel " + channelKey + " names " + expression + ", which is a "

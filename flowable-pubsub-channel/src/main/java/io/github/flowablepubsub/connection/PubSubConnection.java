@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,14 @@ public record PubSubConnection(
     private static final int MAX_INBOUND_BYTES = 25 * 1024 * 1024;
 
     private static final int MAX_INBOUND_METADATA_BYTES = 4 * 1024 * 1024;
-    private static final Duration KEEP_ALIVE = Duration.ofMinutes(5);
+
+    /** The shortest interval between HTTP/2 pings that Google's front ends permit. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(30);
+
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The emulator has gRPC's default limit, and answers more frequent pings with {@code too_many_pings}. */
+    private static final Duration EMULATOR_KEEP_ALIVE = Duration.ofMinutes(5);
 
     /** Creates a connection. An emulator host that is blank, or {@code false} as in Spring Cloud GCP, becomes null. */
     public PubSubConnection {
@@ -56,6 +64,22 @@ public record PubSubConnection(
                 && (emulatorHost.isBlank() || emulatorHost.strip().equalsIgnoreCase("false"))) {
             emulatorHost = null;
         }
+    }
+
+    /** Returns whether the other connection has equal components. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PubSubConnection that
+                && Objects.equals(projectId, that.projectId)
+                && Objects.equals(emulatorHost, that.emulatorHost)
+                && Objects.equals(endpoint, that.endpoint)
+                && Objects.equals(credentials, that.credentials);
+    }
+
+    /** Returns a hash code that leaves out the credentials, whose own may change with each refreshed token. */
+    @Override
+    public int hashCode() {
+        return Objects.hash(projectId, emulatorHost, endpoint);
     }
 
     /**
@@ -216,14 +240,15 @@ public record PubSubConnection(
                 .build());
     }
 
-    /** Returns a gRPC transport with the limits and keep-alive that the client library uses for its own subscribers. */
+    /** Returns a gRPC transport with keep-alive, and the limits that the client library uses for its subscribers. */
     private InstantiatingGrpcChannelProvider.Builder transport() {
         Client.require();
         InstantiatingGrpcChannelProvider.Builder transport =
                 SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
                         .setMaxInboundMessageSize(MAX_INBOUND_BYTES)
                         .setMaxInboundMetadataSize(MAX_INBOUND_METADATA_BYTES)
-                        .setKeepAliveTimeDuration(KEEP_ALIVE);
+                        .setKeepAliveTimeDuration(emulatorHost == null ? KEEP_ALIVE : EMULATOR_KEEP_ALIVE)
+                        .setKeepAliveTimeoutDuration(KEEP_ALIVE_TIMEOUT);
         if (emulatorHost != null) {
             return transport.setEndpoint(emulatorHost).setChannelConfigurator(builder -> builder.usePlaintext());
         }

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.api.gax.core.FixedCredentialsProvider;
+import com.google.auth.oauth2.AccessToken;
+import com.google.auth.oauth2.OAuth2Credentials;
+import com.google.auth.oauth2.OAuth2CredentialsWithRefresh;
 import com.google.protobuf.TextFormat;
 import com.google.pubsub.v1.Subscription;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +75,27 @@ class GoogleCloudTest {
         app.outbound("plain", CloudApp.naming("plain"));
         app.send("plain");
         assertThat(google.tokens).containsEntry(TOPICS + "plain", "plain-token");
+    }
+
+    @Test
+    void credentialsWhoseHashChangesWithTheirTokenKeepOneClient() throws IOException {
+        AtomicInteger refreshes = new AtomicInteger();
+        OAuth2Credentials credentials = OAuth2CredentialsWithRefresh.newBuilder()
+                .setRefreshHandler(() -> AccessToken.newBuilder()
+                        .setTokenValue("refreshed-" + refreshes.incrementAndGet())
+                        .build())
+                .build();
+        app.context().getBeanFactory().registerSingleton("refreshing", FixedCredentialsProvider.create(credentials));
+        app.outbound("refreshing", CloudApp.naming("refreshing"));
+
+        for (int i = 0; i < 3; i++) {
+            credentials.refresh();
+            app.send("refreshing");
+        }
+
+        assertThat(Stream.of(1, 2, 3).map(token -> google.connections.get("refreshed-" + token)))
+                .doesNotContainNull()
+                .containsOnly(google.connections.get("refreshed-1"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.google.pubsub.v1.SubscriberGrpc;
 import com.google.pubsub.v1.Subscription;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -37,6 +38,9 @@ final class TlsPubSub implements AutoCloseable {
     final Map<String, String> tokens = new ConcurrentHashMap<>();
     /** Reading any other subscription is denied, as with roles/pubsub.subscriber alone. */
     final Map<String, Subscription> readable = new ConcurrentHashMap<>();
+
+    /** The client's address of each connection, by the tokens that were sent on it. */
+    final Map<String, String> connections = new ConcurrentHashMap<>();
 
     final Map<String, Status> refusedTopics = new ConcurrentHashMap<>();
     final AtomicBoolean loseNextPublish = new AtomicBoolean();
@@ -70,14 +74,15 @@ final class TlsPubSub implements AutoCloseable {
         client.onCompleted();
     }
 
-    private static final class Tokens implements ServerInterceptor {
+    private final class Tokens implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String header =
                     String.valueOf(headers.get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)));
-            return Contexts.interceptCall(
-                    Context.current().withValue(TOKEN, header.replace("Bearer ", "")), call, headers, next);
+            String token = header.replace("Bearer ", "");
+            connections.put(token, String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+            return Contexts.interceptCall(Context.current().withValue(TOKEN, token), call, headers, next);
         }
     }
 
