@@ -15,13 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Distinguishes a dead connection from an idle one. After a silence it sends an Acknowledge request without ack ids:
- * any status from the server proves that the connection is alive. That call needs no further IAM role, and does not
- * count against the quota for administrator operations. Thread safe.
+ * Distinguishes a dead connection from an idle one, sooner than gRPC's keep-alive may. After a silence it pings the
+ * stream. Only if that stays unanswered does it send an Acknowledge request without ack ids, which Google's metrics
+ * count as an error: any status from the server proves that the connection is alive. That call needs no further IAM
+ * role, and does not count against the quota for administrator operations. Thread safe.
  */
 final class ConnectionProbe {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration SILENCE = Duration.ofSeconds(12);
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
 
     private final String subscription;
     private final AtomicBoolean underWay = new AtomicBoolean();
@@ -45,13 +47,17 @@ final class ConnectionProbe {
         return dead;
     }
 
-    /**
-     * Probes the connection of a stream, unless the server has responded both recently and since the stream was opened.
-     * Never blocks.
-     */
-    void probeIfSilent(Channel channel, CallOptions options, Instant opened) {
+    /** Returns whether a stream is due for a ping: its last one was answered, and the server has been silent since. */
+    boolean needsPing(Instant lastPing) {
+        return hasHeardSince(lastPing) && !hasHeardSince(Instant.now().minus(SILENCE));
+    }
+
+    /** Probes the connection of a stream if the answer to its last ping is overdue. Never blocks. */
+    void probeIfUnanswered(Channel channel, CallOptions options, Instant lastPing) {
         Instant sent = Instant.now();
-        if ((hasHeardSince(opened) && hasHeardSince(sent.minus(SILENCE))) || !underWay.compareAndSet(false, true)) {
+        if (hasHeardSince(lastPing)
+                || sent.isBefore(lastPing.plus(PING_TIMEOUT))
+                || !underWay.compareAndSet(false, true)) {
             return;
         }
         ClientCall<AcknowledgeRequest, Empty> call =

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.pubsub.v1.StreamingPullRequest;
 import com.google.pubsub.v1.StreamingPullResponse;
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.support.Causes;
@@ -159,6 +160,9 @@ final class PullStreams implements ClientInterceptor {
         private boolean closing;
         private final Instant opened = Instant.now();
 
+        /** The client library pings a stream when it opens it. */
+        private volatile Instant lastPing = opened;
+
         private final Channel channel;
         private final CallOptions options;
 
@@ -169,7 +173,14 @@ final class PullStreams implements ClientInterceptor {
         }
 
         synchronized void finish() {
-            if (requested && !closing) {
+            if (requested) {
+                halfClose();
+            }
+        }
+
+        @Override
+        public synchronized void halfClose() {
+            if (!closing) {
                 closing = true;
                 super.halfClose();
             }
@@ -190,7 +201,19 @@ final class PullStreams implements ClientInterceptor {
         }
 
         void probeIfSilent() {
-            probe.probeIfSilent(channel, options, opened);
+            if (probe.needsPing(lastPing)) {
+                ping();
+            }
+            probe.probeIfUnanswered(channel, options, lastPing);
+        }
+
+        /** Sends the empty request that the client library sends as a keep-alive, but only every 30 seconds. */
+        @SuppressWarnings("unchecked") // StreamingPull is the only bidirectional call
+        private synchronized void ping() {
+            lastPing = Instant.now();
+            if (requested) {
+                sendMessage((Q) StreamingPullRequest.getDefaultInstance());
+            }
         }
 
         boolean isServed() {

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -35,12 +36,14 @@ class DeadConnectionTest {
     void aDeadConnectionIsReportedAndRebuiltWhileASilentOneStaysUp() throws IOException {
         Server mute = silentServer(false);
         Server quiet = silentServer(true);
-        try (PubSubServer server = PubSubServer.start();
+        FaultyPubSub healthy = new FaultyPubSub();
+        try (PubSubServer server = healthy.server;
                 TcpProxy proxy = new TcpProxy(server.port());
                 LogLines log = new LogLines()) {
             server.createTopic("orders");
             server.createSubscription("orders-sub", "orders");
             try (Node alive = node("quiet", "127.0.0.1:" + quiet.getPort());
+                    Node idle = node("idle", server.endpoint());
                     Node frozen = node("frozen", proxy.endpoint());
                     Node unanswered = node("mute", "127.0.0.1:" + mute.getPort())) {
                 await().until(() -> isRunning(frozen));
@@ -55,6 +58,10 @@ class DeadConnectionTest {
                         .until(() -> !unanswered.pubsub.consumers().get(0).isUp());
                 assertThat(isRunning(alive)).isTrue();
                 assertThat(log.all()).noneMatch(line -> line.startsWith("WARN Channel quiet"));
+                assertThat(isRunning(idle)).isTrue();
+                assertThat(healthy.emptyAcks())
+                        .as("probes of healthy connections")
+                        .isZero();
             }
         } finally {
             mute.shutdownNow();
