@@ -44,6 +44,25 @@ groups:
         annotations:
           summary: "The consumer of channel {{ $labels.channel }} on {{ $labels.instance }} can't receive messages. Its error in the health details and in the log says why, and what to do"
 
+      - alert: FlowablePubSubConsumerPaused
+        expr: max by (namespace, job, channel) (flowable_pubsub_consumer_paused) > 0 unless max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Channel {{ $labels.channel }} has stopped pulling, because its backlog has reached consumer.pauseAtBacklog. Messages wait in Pub/Sub, at most for the subscription's retention. Find out why the backlog is not delivered"
+
+      # An app is forgotten a day after its last report. To alert for longer, use absent() with the app's labels.
+      - alert: FlowablePubSubNoNodeReports
+        expr: >-
+          max by (namespace, job) (max_over_time(flowable_pubsub_relay_up[1d])) unless max by (namespace, job) (flowable_pubsub_relay_up)
+          or absent_over_time(flowable_pubsub_relay_up[1d])
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node reports the plugin's metrics, so the other alerts are silent. Check that the app runs, that the plugin is enabled, and that Prometheus scrapes it"
+
       - alert: FlowablePubSubRelayDown
         expr: flowable_pubsub_relay_up == 0
         for: 1m
@@ -128,12 +147,12 @@ groups:
           summary: "Sends to channel {{ $labels.channel }} keep failing. The console shows the error"
 
       - alert: FlowablePubSubSendBacklog
-        expr: max by (namespace, job, channel) (flowable_pubsub_sends{state="PENDING"}) > 0
-        for: 30m
+        expr: max by (namespace, job, channel) (flowable_pubsub_sends_pending_age_seconds) > 1800
+        for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "Sends to channel {{ $labels.channel }} have been pending for 30 minutes. Check the async executor, and look for suspended instances"
+          summary: "A send to channel {{ $labels.channel }} has been pending for {{ $value | humanizeDuration }}. Check the async executor, and look for suspended instances"
 
       - alert: FlowablePubSubChannelPaused
         expr: max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0

@@ -62,11 +62,10 @@ public final class InstanceMonitor {
         report(overdue.fresh());
         Map<String, Long> counts = new TreeMap<>(overdue.byChannel());
         channels.all().forEach(channel -> counts.putIfAbsent(channel.id().key(), 0L));
-        status = new InstanceStatus(
-                counts,
-                transactions
-                        .call(session -> new SendQuery(session).find(null, null, 0))
-                        .channels());
+        status = transactions.call(session -> {
+            SendQuery sends = new SendQuery(session);
+            return new InstanceStatus(counts, sends.find(null, null, 0).channels(), sends.pendingAges());
+        });
     }
 
     private Overdue findOverdue(InboxSession session) {

@@ -1,9 +1,13 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -27,6 +31,7 @@ final class SendQuery {
     private final InstanceMapper mapper;
     private final Definitions definitions = new Definitions();
     private final Set<String> outbound = new TreeSet<>();
+    private final Map<String, Instant> pendingSince = new HashMap<>();
 
     /** What a send task publishes, and to which Pub/Sub channels. */
     record Task(String event, List<String> channels, boolean awaitsReply) {
@@ -64,6 +69,9 @@ final class SendQuery {
                 groups.put(group.id(), group);
                 counts.computeIfAbsent(channel, key -> new EnumMap<>(Sends.State.class))
                         .merge(Sends.State.valueOf(group.state()), group.jobs(), Long::sum);
+                if (Sends.State.valueOf(group.state()) == Sends.State.PENDING && group.oldest() != null) {
+                    pendingSince.merge(channel, group.oldest(), Comparators::min);
+                }
             }
         }
         List<Sends.Channel> channels = new ArrayList<>();
@@ -80,6 +88,16 @@ final class SendQuery {
                 mapper.jobs(groups.keySet(), instances, job, limit).stream()
                         .map(row -> send(row, Objects.requireNonNull(groups.get(row.group()))))
                         .toList());
+    }
+
+    /** Returns the age of the oldest pending send of each channel that has one, as of the last {@link #find}. */
+    Map<String, Duration> pendingAges() {
+        Instant now = CommandContextUtil.getProcessEngineConfiguration()
+                .getClock()
+                .getCurrentTime()
+                .toInstant();
+        return Map.copyOf(Maps.transformValues(
+                pendingSince, since -> Comparators.max(Duration.between(since, now), Duration.ZERO)));
     }
 
     private Sends.Send send(InstanceMapper.JobRow row, InstanceMapper.JobGroup group) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -9,5 +10,13 @@ import java.util.Map;
  * @param overdue overdue instances by channel key; zero for a deployed channel without any. The empty key counts those
  *     whose channel is not known
  * @param outbound the counts of unsent events of each outbound channel
+ * @param pendingAges the age of the oldest pending send of each outbound channel that has one
  */
-public record InstanceStatus(Map<String, Long> overdue, List<Sends.Channel> outbound) {}
+public record InstanceStatus(
+        Map<String, Long> overdue, List<Sends.Channel> outbound, Map<String, Duration> pendingAges) {
+
+    /** Creates a status without the ages of pending sends. */
+    public InstanceStatus(Map<String, Long> overdue, List<Sends.Channel> outbound) {
+        this(overdue, outbound, Map.of());
+    }
+}

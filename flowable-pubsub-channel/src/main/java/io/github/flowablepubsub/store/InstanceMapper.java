@@ -97,7 +97,7 @@ public interface InstanceMapper {
     List<VariableText> variableTexts(Collection<String> instances, Collection<String> names, int limit);
 
     /** Asynchronous jobs of one activity in one state. */
-    record JobGroup(String id, String state, String definition, String activity, Long jobs) {}
+    record JobGroup(String id, String state, String definition, String activity, Long jobs, @Nullable Instant oldest) {}
 
     List<JobGroup> jobGroups(@Nullable Collection<String> instances, @Nullable String job);
 

@@ -131,7 +131,8 @@
     <sql id="jobGroup">concat(j.PROC_DEF_ID_, '|', j.ELEMENT_ID_, '|', j.STATE_)</sql>
 
     <select id="jobGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$JobGroup" flushCache="true">
-        select <include refid="jobGroup"/> GROUP_, j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_, count(*) JOBS_
+        select <include refid="jobGroup"/> GROUP_, j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_, count(*) JOBS_,
+            min(j.CREATE_TIME_) OLDEST_
         from <include refid="allJobs"/> group by j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_
     </select>
 

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.operations.Sends;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +15,7 @@ final class InstanceGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;
     private final MultiGauge sends;
+    private final MultiGauge pendingAge;
     private final MultiGauge paused;
 
     InstanceGauges(MeterRegistry registry, PubSubRuntime runtime) {
@@ -23,6 +25,10 @@ final class InstanceGauges {
                 .register(registry);
         this.sends = MultiGauge.builder("flowable.pubsub.sends")
                 .description("events that send tasks have not published yet")
+                .register(registry);
+        this.pendingAge = MultiGauge.builder("flowable.pubsub.sends.pending.age")
+                .description("for how long the oldest pending send has waited for its first attempt")
+                .baseUnit("seconds")
                 .register(registry);
         this.paused = MultiGauge.builder("flowable.pubsub.channel.paused")
                 .description("1 while an operator has paused the channel")
@@ -48,7 +54,10 @@ final class InstanceGauges {
         paused.register(pausedRows);
 
         List<MultiGauge.Row<?>> sendRows = new ArrayList<>();
+        List<MultiGauge.Row<?>> ageRows = new ArrayList<>();
         for (Sends.Channel outbound : runtime.instanceStatus().outbound()) {
+            ageRows.add(MultiGauge.Row.of(
+                    Tags.of("channel", outbound.channel()), () -> pendingSeconds(outbound.channel())));
             for (Sends.State state : Sends.State.values()) {
                 sendRows.add(MultiGauge.Row.of(
                         Tags.of("channel", outbound.channel(), "state", state.name()),
@@ -56,6 +65,14 @@ final class InstanceGauges {
             }
         }
         sends.register(sendRows);
+        pendingAge.register(ageRows);
+    }
+
+    private long pendingSeconds(String channel) {
+        return runtime.instanceStatus()
+                .pendingAges()
+                .getOrDefault(channel, Duration.ZERO)
+                .toSeconds();
     }
 
     private MultiGauge.Row<?> overdueRow(String channel) {

@@ -137,11 +137,20 @@ class AlarmsTest {
 
     @Test
     void promtoolTakesTheRules() throws Exception {
+        promtool("check", RULES);
+    }
+
+    @Test
+    void alertsFireInTheirSituationsOnly() throws Exception {
+        promtool("test", Path.of("src", "test", "resources", "alerts", "rules-test.yml"));
+    }
+
+    private static void promtool(String command, Path file) throws Exception {
         assumeThat(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))))
                 .as("promtool is installed")
                 .isTrue();
-        Process promtool = new ProcessBuilder("promtool", "check", "rules", RULES.toString())
+        Process promtool = new ProcessBuilder("promtool", command, "rules", file.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
