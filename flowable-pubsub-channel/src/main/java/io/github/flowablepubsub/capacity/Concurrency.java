@@ -11,12 +11,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param minWorkers the number of relay threads that always run; 0 on a node that does not relay
  * @param maxWorkers the maximum number of relay threads, reached while process steps block
- * @param connections the connection limit for all deliveries, including those with {@code policy.ack: afterCorrelation}
+ * @param connections the connection limit for send jobs and for the deliveries of both ack modes together
  */
 @Internal
 public record Concurrency(int minWorkers, int maxWorkers, int connections) {
-    public static final Concurrency NONE = new Concurrency(0, 0, 0);
-
     private static final Logger log = LoggerFactory.getLogger(Concurrency.class);
     private static final int MOST_WORKERS = 256;
 
@@ -25,6 +23,11 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
      * pool.
      */
     private static final int ASSUMED_POOL = 10;
+
+    /** Returns the limits of a node that does not deliver, but may send. */
+    public static Concurrency withoutWorkers(DataSource source) {
+        return new Concurrency(0, 0, connections(PoolSize.of(source)));
+    }
 
     /**
      * Returns limits with a fixed number of workers, capped so that the application keeps a fifth of the connection

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class NodeCapacity {
 
+    /** All send jobs together compete for connections like one more channel. No real channel can have this key. */
+    private static final ChannelId SENDS = new ChannelId("#sends", "");
+
     private final Concurrency concurrency;
     private final ChannelRegistry channels;
     private final long outstandingBytes;
@@ -84,12 +87,14 @@ public final class NodeCapacity {
         int free = limit - busy.size();
         int own = busy.count(channel);
         if (own == 0) {
-            return free > 0;
+            // One send may always run, or hanging deliveries would block the threads of Flowable's job executor.
+            return free > 0 || channel.equals(SENDS);
         }
         int cap = channels.find(channel)
                 .map(found -> found.config().consumer().maxConcurrentDeliveries())
                 .orElse(0);
-        int idleChannels = Math.max(0, channels.all().size() - busy.elementSet().size());
+        int busyChannels = busy.elementSet().size() - (busy.contains(SENDS) ? 1 : 0);
+        int idleChannels = Math.max(0, channels.all().size() - busyChannels);
         return (cap == 0 || own < cap) && free > Math.min(idleChannels, limit / 2);
     }
 
@@ -111,6 +116,15 @@ public final class NodeCapacity {
     public synchronized void releaseConnection(ChannelId channel) {
         connections.remove(channel);
         grantConnections();
+    }
+
+    /** Waits until a send job may take a connection. The caller must {@link #releaseSendConnection}. */
+    public void acquireSendConnection() throws InterruptedException {
+        acquireConnection(SENDS);
+    }
+
+    public void releaseSendConnection() {
+        releaseConnection(SENDS);
     }
 
     /** Counts how many of the given threads wait for a connection. */

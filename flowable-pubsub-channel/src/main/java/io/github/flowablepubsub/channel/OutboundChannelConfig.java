@@ -66,5 +66,8 @@ public record OutboundChannelConfig(
                             value = "How long Pub/Sub may take to confirm a message before its job fails.",
                             min = "PT1S",
                             max = "PT10M")
-                    Duration timeout) {}
+                    Duration timeout,
+            @Property(
+                            "How long a send job is retried after transient failures; PT0S leaves them to Flowable's retries.")
+                    Duration giveUpAfter) {}
 }

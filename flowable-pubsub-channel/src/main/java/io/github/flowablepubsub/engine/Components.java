@@ -198,7 +198,7 @@ final class Components {
 
     private static Concurrency concurrency(PubSubSettings settings, DataSource pool) {
         if (!settings.relayEnabled) {
-            return Concurrency.NONE;
+            return Concurrency.withoutWorkers(pool);
         }
         return settings.elasticRelay
                 ? Concurrency.elastic(settings.relayThreads, pool)

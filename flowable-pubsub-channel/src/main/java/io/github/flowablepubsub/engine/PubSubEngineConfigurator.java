@@ -13,6 +13,7 @@ import io.github.flowablepubsub.events.EngineListeners;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.publisher.PublishingAdapter;
 import io.github.flowablepubsub.publisher.SendEventJobHandler;
+import io.github.flowablepubsub.publisher.SendJobs;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.store.InboxTransactions;
@@ -255,6 +256,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             if (sendEvent != null) {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));
             }
+            SendJobs.install(processEngine, node.capacity);
             processEngine.addEngineLifecycleListener(runtime);
             listenTo(processEngine);
         }

@@ -1,28 +1,21 @@
 package io.github.flowablepubsub.publisher;
 
-import com.google.api.gax.grpc.GrpcCallContext;
-import com.google.api.gax.retrying.RetrySettings;
 import com.google.api.gax.rpc.NotFoundException;
-import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.common.collect.Comparators;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
-import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.publisher.PublisherClients.Confirmed;
+import io.github.flowablepubsub.publisher.PublisherClients.Failed;
+import io.github.flowablepubsub.publisher.PublisherClients.Result;
 import io.github.flowablepubsub.support.LogLimit;
-import io.grpc.Status;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.flowable.common.engine.api.FlowableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -37,13 +30,19 @@ public final class PubSubPublisher {
     private static final Logger log = LoggerFactory.getLogger(PubSubPublisher.class);
 
     /**
-     * The timeout of the first publish attempt. As in Google's publisher, a lost request is retried early, and each
-     * later attempt gets more time.
+     * The timeout of the first publish attempt. As in Google's publisher, a lost request is retried early, and the next
+     * attempt gets more time.
      */
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
-    /** One client for each connection, shared by its topics and created with the first message. */
-    private final Map<PubSubConnection, TopicAdminClient> clients = new ConcurrentHashMap<>();
+    private static final int TIMEOUT_MULTIPLIER = 4;
+    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
+    private record Destination(PubSubConnection connection, String topic) {}
+
+    private final PublisherClients clients = new PublisherClients();
+    private final Map<Destination, CircuitBreaker> breakers = new ConcurrentHashMap<>();
 
     /** The channels that have published since startup; only a channel's first event is logged at INFO. */
     private final LogLimit<String> publishing = LogLimit.once();
@@ -51,92 +50,108 @@ public final class PubSubPublisher {
     /**
      * Publishes one message and waits for the confirmation.
      *
-     * @throws FlowableException if Pub/Sub has not confirmed the message in time; it may still have received it
+     * @throws PublishException if Pub/Sub has not confirmed the message in time; it may still have received it
      */
     void publish(Connections connections, OutboundChannelConfig channel, PubsubMessage message) {
         PubSubConnection connection = connections.outbound(channel.key(), channel.connection());
+        Destination destination = new Destination(connection, connection.fullTopicName(channel.topic()));
         try {
-            send(connection, channel, message);
-        } catch (FlowableException e) {
+            send(destination, channel, message);
+        } catch (PublishException e) {
             // An emulator forgets its topics when it restarts.
             if (!(e.getCause() instanceof NotFoundException)
                     || !connections.autoCreate().topic(channel.topic())) {
                 throw e;
             }
-            send(connection, channel, message);
+            send(destination, channel, message);
         }
     }
 
-    private void send(PubSubConnection connection, OutboundChannelConfig channel, PubsubMessage message) {
-        String topic = connection.fullTopicName(channel.topic());
-        PublishRequest request =
-                PublishRequest.newBuilder().setTopic(topic).addMessages(message).build();
-        Duration timeout = channel.publisher().timeout();
+    private void send(Destination destination, OutboundChannelConfig channel, PubsubMessage message) {
+        Sender sender = Sender.current();
+        Duration giveUpAfter = channel.publisher().giveUpAfter();
+        Duration retryFor = sender == Sender.JOB ? giveUpAfter : Duration.ZERO;
+        // Failing fast would use up the attempts of a job that Flowable retries.
+        boolean failsFast = sender != Sender.JOB_WITH_RETRY_CYCLE && !giveUpAfter.isZero();
+        Result result;
         try {
-            String id = client(connection)
-                    .publishCallable()
-                    .futureCall(request, GrpcCallContext.createDefault().withRetrySettings(retries(timeout)))
-                    .get(timeout.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
-                    .getMessageIds(0);
+            result = throughBreaker(destination, message, channel.publisher().timeout(), failsFast);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new PublishException(
+                    "Publishing to " + destination.topic() + " was interrupted", e, channel.key(), retryFor);
+        }
+        if (result instanceof Confirmed confirmed) {
             log.atLevel(publishing.allows(channel.key()) ? Level.INFO : Level.DEBUG)
                     .log(
                             "Event published to {} as message {}. Channel {} logs later ones at DEBUG",
-                            topic,
-                            id,
+                            destination.topic(),
+                            confirmed.messageId(),
                             channel.key());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FlowableException("Publishing to " + topic + " was interrupted", e);
-        } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new FlowableException(
-                    "Channel " + channel.key() + " can't publish to " + topic + ": " + cause.getMessage() + "; "
-                            + advice(e),
-                    cause);
+        } else if (result instanceof Failed failed) {
+            PublishFailure failure = failed.failure();
+            throw new PublishException(
+                    "Channel " + channel.key() + " can't publish to " + destination.topic() + ": " + failure.describe(),
+                    failure.cause(),
+                    channel.key(),
+                    failure.isTransient() ? retryFor : Duration.ZERO);
         }
     }
 
-    private static String advice(Exception failure) {
-        if (failure instanceof UncheckedIOException) {
-            return Advice.CREDENTIALS; // the only I/O in creating a client is loading credentials
+    private Result throughBreaker(Destination destination, PubsubMessage message, Duration timeout, boolean failsFast)
+            throws InterruptedException {
+        CircuitBreaker breaker = breakers.computeIfAbsent(destination, any -> new CircuitBreaker());
+        PublishFailure known = failsFast ? breaker.enter() : null;
+        if (known != null) {
+            return new Failed(known);
         }
-        return failure instanceof TimeoutException ? Advice.NETWORK : Advice.forPublish(Status.fromThrowable(failure));
+        try {
+            long start = System.nanoTime();
+            Result result = withRetries(destination, message, timeout);
+            if (result instanceof Failed failed && failed.failure().isTransient()) {
+                breaker.timedOut(start, failed.failure());
+            } else {
+                breaker.answered();
+            }
+            return result;
+        } finally {
+            breaker.leave();
+        }
     }
 
-    /** Returns settings that retry transient failures of the network and the service within the timeout. */
-    private static RetrySettings retries(Duration timeout) {
-        return RetrySettings.newBuilder()
-                .setInitialRetryDelayDuration(Duration.ofMillis(100))
-                .setRetryDelayMultiplier(2)
-                .setMaxRetryDelayDuration(Duration.ofSeconds(5))
-                .setInitialRpcTimeoutDuration(Comparators.min(FIRST_ATTEMPT, timeout))
-                .setRpcTimeoutMultiplier(4)
-                .setMaxRpcTimeoutDuration(timeout)
-                .setTotalTimeoutDuration(timeout)
+    /** Retries transient failures with exponential backoff, until the timeout ends. */
+    private Result withRetries(Destination destination, PubsubMessage message, Duration timeout)
+            throws InterruptedException {
+        PublishRequest request = PublishRequest.newBuilder()
+                .setTopic(destination.topic())
+                .addMessages(message)
                 .build();
-    }
-
-    /**
-     * Returns the connection's client. Loading credentials can be slow, so a caller whose client exists never waits for
-     * the creation of another.
-     */
-    private TopicAdminClient client(PubSubConnection connection) {
-        TopicAdminClient client = clients.get(connection);
-        return client == null ? clients.computeIfAbsent(connection, PubSubConnection::publisher) : client;
+        long end = System.nanoTime() + timeout.toNanos();
+        Duration left = timeout;
+        Duration attemptTimeout = FIRST_ATTEMPT;
+        Duration backoff = FIRST_BACKOFF;
+        Failed previous = null;
+        while (true) {
+            Result result = clients.publish(destination.connection(), request, Comparators.min(attemptTimeout, left));
+            if (!(result instanceof Failed failed) || !failed.failure().isTransient()) {
+                return result;
+            }
+            left = Duration.ofNanos(end - System.nanoTime()).minus(backoff);
+            if (left.toMillis() <= 0) {
+                // The last attempt may have had next to no time, so its timeout says less than the failure before it.
+                return failed.failure().isTimeout() && previous != null ? previous : failed;
+            }
+            TimeUnit.NANOSECONDS.sleep(backoff.toNanos());
+            backoff = Comparators.min(backoff.multipliedBy(2), MAX_BACKOFF);
+            if (failed.failure().isTimeout()) {
+                attemptTimeout = Comparators.min(attemptTimeout.multipliedBy(TIMEOUT_MULTIPLIER), timeout);
+            }
+            previous = failed;
+        }
     }
 
     /** Closes the connections, after waiting up to the timeout for messages that are being sent. */
     public void close(Duration stop) {
-        long end = System.nanoTime() + stop.toNanos();
-        clients.values().forEach(TopicAdminClient::shutdown);
-        try {
-            for (TopicAdminClient client : clients.values()) {
-                client.awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        clients.values().forEach(TopicAdminClient::shutdownNow);
-        clients.clear();
+        clients.close(stop);
     }
 }

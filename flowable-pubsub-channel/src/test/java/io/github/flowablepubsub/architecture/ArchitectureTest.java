@@ -98,6 +98,7 @@ class ArchitectureTest {
             pipeline -> reading
             pipeline -> store
             pipeline -> support
+            publisher -> capacity
             publisher -> channel
             publisher -> connection
             publisher -> events

@@ -1,0 +1,45 @@
+package io.github.flowablepubsub.publisher;
+
+import io.github.flowablepubsub.connection.Advice;
+import io.github.flowablepubsub.support.Causes;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.Set;
+
+/** Why an attempt to publish has failed. */
+record PublishFailure(Status status, Throwable cause) {
+
+    /** The codes after which Google's client retries a publish request. */
+    private static final Set<Status.Code> TRANSIENT = Set.of(
+            Status.Code.ABORTED,
+            Status.Code.CANCELLED,
+            Status.Code.DEADLINE_EXCEEDED,
+            Status.Code.INTERNAL,
+            Status.Code.RESOURCE_EXHAUSTED,
+            Status.Code.UNAVAILABLE,
+            Status.Code.UNKNOWN);
+
+    private static final Set<Class<? extends IOException>> NETWORK_ERRORS =
+            Set.of(SocketException.class, SocketTimeoutException.class, UnknownHostException.class);
+
+    /** Returns whether the failure may pass by itself, as that of a token request does when the network returns. */
+    boolean isTransient() {
+        return TRANSIENT.contains(status.getCode())
+                || NETWORK_ERRORS.stream().anyMatch(error -> Causes.include(cause, error));
+    }
+
+    boolean isTimeout() {
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    boolean mayBeDueToConnection() {
+        return isTimeout() || status.getCode() == Status.Code.UNAVAILABLE;
+    }
+
+    String describe() {
+        return cause.getMessage() + "; " + Advice.forPublish(status);
+    }
+}
