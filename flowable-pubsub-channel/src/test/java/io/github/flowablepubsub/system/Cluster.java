@@ -3,6 +3,7 @@ package io.github.flowablepubsub.system;
 import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
@@ -15,17 +16,22 @@ import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.job.service.impl.asyncexecutor.AsyncJobExecutorConfiguration;
 
 /** A Pub/Sub server, a database, and two nodes with the processes of {@link Receiver}. Histories bring their own channels. */
 final class Cluster implements AutoCloseable {
     static final int NODES = 2;
     static final int MESSAGE_MEMORY = 4_000_000;
     static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
+    private static final Duration JOB_LOCK_TIME = Duration.ofSeconds(20);
 
-    final PubSubServer server = PubSubServer.start();
+    private final FaultyPubSub pubSub = new FaultyPubSub();
+
+    final PubSubServer server = pubSub.server;
     final Database database;
     final DeliveryLedger ledger;
     final Application application = new Application();
+    final Outbox outbox;
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<CountingPool> pools = new ArrayList<>();
@@ -41,6 +47,7 @@ final class Cluster implements AutoCloseable {
         Receiver.allEvents()
                 .forEach(event -> node(0).deployEvents(Map.of(event + ".event", Receiver.eventFile(event))));
         Stream.of(Receiver.values()).forEach(receiver -> node(0).deployProcess(receiver.bpmn()));
+        outbox = new Outbox(pubSub, node(0));
     }
 
     private Node startEngine(CountingPool pool) {
@@ -55,7 +62,16 @@ final class Cluster implements AutoCloseable {
             // The default generator takes a second connection in the middle of a transaction, which a full pool can't
             // give.
             engine.setIdGenerator(new StrongUuidGenerator());
-            engine.setAsyncExecutorActivate(false);
+            // With two attempts, an outage that uses them up soon shows as a dead-lettered send.
+            engine.setAsyncExecutorNumberOfRetries(2);
+            engine.setAsyncFailedJobWaitTime(0);
+            AsyncJobExecutorConfiguration jobs = engine.getAsyncExecutorConfiguration();
+            jobs.setDefaultTimerJobAcquireWaitTime(SWEEP_INTERVAL.multipliedBy(2));
+            jobs.setDefaultAsyncJobAcquireWaitTime(SWEEP_INTERVAL.multipliedBy(2));
+            // An engine that is closed may leave a job locked.
+            jobs.setTimerLockTime(JOB_LOCK_TIME);
+            jobs.setAsyncJobLockTime(JOB_LOCK_TIME);
+            jobs.setResetExpiredJobsInterval(Duration.ofSeconds(5));
             engine.setHistoryLevel(HistoryLevel.NONE);
         });
     }
@@ -135,6 +151,7 @@ final class Cluster implements AutoCloseable {
                 .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "history is over"));
         ledger.clear();
         application.clear();
+        outbox.clear();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.system;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.operations.Sends;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,6 +94,14 @@ final class Driver {
         steps.run();
         cluster.server.heal(channel.key());
         disrupted(channel);
+    }
+
+    void retryFailingSend(int index) {
+        Node node = cluster.node(index);
+        boolean retried = observer.await(Duration.ofMillis(1500), () -> Outbox.unsent(node).stream()
+                .filter(send -> send.state() == Sends.State.FAILING)
+                .anyMatch(send -> node.pubsub.inbox().retrySend(send.job(), "operator", null)));
+        journal.note(retried ? "retried" : "gave up");
     }
 
     void stopNode(int node) {

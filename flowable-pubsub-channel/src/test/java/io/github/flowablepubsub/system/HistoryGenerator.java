@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Makes a history from a seed. Each channel gets a script of {@link Episodes} and one of random steps, and the nodes get one of restarts.
- * The scripts are interleaved at random, so that features meet in ways that no episode spells out.
+ * Makes a history from a seed. Each channel gets a script of {@link Episodes} and one of random steps, the nodes get one of restarts, and
+ * the {@link Outbox} one of sends. The scripts are interleaved at random, so that features meet in ways that no episode spells out.
  */
 final class HistoryGenerator {
     private final long seed;
@@ -37,7 +38,21 @@ final class HistoryGenerator {
             int node = dice.node();
             scripts.add(List.of(new Step.StopNode(node), new Step.StartNode(node, dice.percent(12))));
         }
-        return new History(seed, channels, interleave(scripts));
+        List<Step> receiving = interleave(scripts);
+        return new History(seed, channels, interleave(List.of(receiving, sending())));
+    }
+
+    private List<Step> sending() {
+        if (dice.percent(40)) {
+            return List.of(send(), send());
+        }
+        Step fail = new Step.FailSends(dice.oneOf(List.of(Outbox.Fault.values())));
+        return List.of(send(), fail, send(), new Step.AwaitAndRetrySend(dice.node()), new Step.HealSends(), send());
+    }
+
+    private Step send() {
+        return new Step.Send(
+                Stream.generate(dice::newKey).limit(dice.between(1, 10)).toList(), dice.node());
     }
 
     private ChannelSpec channel(String name, boolean afterCorrelation) {

@@ -29,6 +29,7 @@ final class HistoryRun implements AutoCloseable {
         }
         journal.history.steps().forEach(driver::play);
         startMissingReceivers();
+        driver.observer.require(() -> cluster.outbox.violations(cluster.node(0)));
         if (driver.observer.require(outcomes::unsettled)) {
             idle.check();
         } else {

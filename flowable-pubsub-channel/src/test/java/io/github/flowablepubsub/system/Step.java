@@ -154,6 +154,36 @@ interface Step {
         }
     }
 
+    /** Starts an instance of the {@link Outbox}'s process for each order. */
+    record Send(List<String> keys, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            keys.forEach(key -> driver.cluster.outbox.send(key, driver.cluster.node(node)));
+        }
+    }
+
+    record FailSends(Outbox.Fault fault) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster.outbox.fail(fault);
+        }
+    }
+
+    /** Waits for the job of a send to fail, and has an operator retry it at once. */
+    record AwaitAndRetrySend(int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.retryFailingSend(node);
+        }
+    }
+
+    record HealSends() implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster.outbox.heal();
+        }
+    }
+
     record StopNode(int node) implements Step {
         @Override
         public void playOn(Driver driver) {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Plays generated histories on two nodes, stops the faults, and checks {@link OutcomeInvariant}, {@link OrderInvariant}, {@link
- * ProgressInvariant} and {@link IdleInvariant}. A seed fixes the steps but not the threads' timing, so a race may need several replays.
+ * ProgressInvariant}, {@link IdleInvariant} and the {@link Outbox}. A seed fixes the steps but not the threads' timing, so a race may need
+ * several replays.
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed

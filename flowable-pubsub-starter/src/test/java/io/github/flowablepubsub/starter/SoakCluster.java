@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.crash.TcpProxy;
+import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.Database;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** PostgreSQL, Pub/Sub and two {@link SoakNode}s that reach both through proxies. Node logs are in {@code target/soak-node-N.log}. */
@@ -31,7 +33,9 @@ final class SoakCluster implements AutoCloseable {
         FREEZE_DATABASE_CONNECTIONS
     }
 
-    final PubSubServer pubsub = PubSubServer.start();
+    private final FaultyPubSub faults = new FaultyPubSub();
+
+    final PubSubServer pubsub = faults.server;
     final Database database;
     private final Path data;
     private final List<TcpProxy> toPubSub = new ArrayList<>();
@@ -46,6 +50,11 @@ final class SoakCluster implements AutoCloseable {
         database.update("create table LEDGER (ID_ bigserial primary key, ORDER_ text, TEXT_ text)");
         pubsub.createTopic("orders");
         pubsub.createSubscription("orders-sub", "orders", SubscriptionOptions.ordered());
+        database.update("create table INVOICE (ORDER_ text)");
+        pubsub.createTopic("invoices");
+        pubsub.createSubscription("invoices-sub", "invoices");
+        AtomicInteger publishes = new AtomicInteger();
+        faults.loseConfirmations("invoices", () -> publishes.incrementAndGet() % 10 == 0);
         for (int node = 0; node < NODES; node++) {
             toPubSub.add(new TcpProxy(pubsub.port()));
             toDatabase.add(new TcpProxy(postgres.getPort()));
@@ -56,7 +65,7 @@ final class SoakCluster implements AutoCloseable {
         startNode(0);
         await().atMost(Duration.ofMinutes(5))
                 .ignoreExceptions()
-                .until(() -> database.count("ACT_RE_PROCDEF", "true") == 1);
+                .until(() -> database.count("ACT_RE_PROCDEF", "true") == 2);
         startNode(1);
     }
 

@@ -33,11 +33,19 @@ final class SoakNode {
                         "spring.datasource.username=postgres",
                         "flowable.pubsub.project-id=sample",
                         "flowable.history-level=none",
+                        // The jobs of a killed node would stay locked for an hour.
+                        "flowable.process.async.executor.async-job-lock-time=PT20S",
+                        "flowable.process.async.executor.timer-lock-time=PT20S",
+                        "flowable.process.async.executor.reset-expired-jobs-interval=PT2S",
+                        "flowable.process.async.executor.default-async-job-acquire-wait-time=PT1S",
+                        "flowable.process.async.executor.default-timer-job-acquire-wait-time=PT1S",
                         "flowable.check-process-definitions=false",
                         "flowable.eventregistry.deploy-resources=false",
                         "flowable.cmmn.deploy-resources=false")
-                .initializers((GenericApplicationContext beans) ->
-                        beans.registerBean("book", JavaDelegate.class, () -> book(beans.getBean(JdbcTemplate.class))))
+                .initializers((GenericApplicationContext beans) -> {
+                    beans.registerBean("book", JavaDelegate.class, () -> book(beans.getBean(JdbcTemplate.class)));
+                    beans.registerBean("bill", JavaDelegate.class, () -> bill(beans.getBean(JdbcTemplate.class)));
+                })
                 .run(args);
         if (app.getBean(RepositoryService.class).createDeploymentQuery().count() == 0) {
             deploy(app);
@@ -51,33 +59,49 @@ final class SoakNode {
                 execution.getVariable("text"));
     }
 
-    /** An order opens, takes items and notes in any order, and closes. */
+    private static JavaDelegate bill(JdbcTemplate sql) {
+        return execution -> sql.update("insert into INVOICE values (?)", execution.getVariable("auftragId"));
+    }
+
+    /** An order opens, takes items and notes in any order, closes, and sends an event that starts its invoice. */
     private static void deploy(ConfigurableApplicationContext app) {
         var events = app.getBean(EventRepositoryService.class).createDeployment();
-        Stream.of("open", "item", "note", "close")
+        Stream.of("open", "item", "note", "close", "invoice")
                 .forEach(event -> events.addEventDefinition(event + ".event", Models.event(event)));
-        events.addChannelDefinition(
+        String deduplication = "{\"deduplication\": {\"key\": \"attribute:flowable-event-id\"}}";
+        events.addChannelDefinition("invoices.channel", Models.outbound("invoices", "{}"))
+                .addChannelDefinition(
+                        "billing.channel",
+                        Models.channel("billing", "invoices-sub", deduplication, "{\"fixedValue\": \"invoice\"}", ""))
+                .addChannelDefinition(
                         "orders.channel", Models.channel("orders", "orders-sub", "{}", "{\"jsonField\": \"type\"}", ""))
                 .deploy();
-        String start =
-                """
-                <startEvent id="open"><extensionElements>
-                  <flowable:eventType>open</flowable:eventType>
-                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
-                  <flowable:eventOutParameter source="text" target="text"/>
-                </extensionElements></startEvent>
-                """;
         String boundary = "attachedToRef=\"close\" cancelActivity=\"false\"";
-        String process = start
+        String process = start("open")
                 + booked("open")
                 + Models.flow("openBooked", "close")
                 + receiver("receiveTask", "close", "")
+                + Models.sendTask("send", "invoice", "invoices", "")
+                + Models.flow("closeBooked", "send")
                 + receiver("boundaryEvent", "item", boundary)
                 + receiver("boundaryEvent", "note", boundary);
+        String invoice = start("invoice") + Models.service("bill", "bill") + Models.flow("invoice", "bill");
         app.getBean(RepositoryService.class)
                 .createDeployment()
+                .addString("invoice.bpmn20.xml", Models.definitions("billing", invoice))
                 .addString("order.bpmn20.xml", Models.definitions("order", process))
                 .deploy();
+    }
+
+    private static String start(String event) {
+        return """
+                <startEvent id="%s"><extensionElements>
+                  <flowable:eventType>%s</flowable:eventType>
+                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
+                  <flowable:eventOutParameter source="text" target="text"/>
+                </extensionElements></startEvent>
+                """
+                .formatted(event, event);
     }
 
     private static String receiver(String element, String event, String attributes) {

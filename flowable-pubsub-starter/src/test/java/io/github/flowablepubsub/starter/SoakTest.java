@@ -11,13 +11,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No message is lost, duplicated or out of order through random faults. By default a short run; see {@code docs/benchmarks.md} for
- * {@code soak.messages}, {@code soak.faults} and {@code soak.seed}.
+ * No message is lost, duplicated or out of order through random faults, and each sent event takes effect once. By default a short run; see
+ * {@code docs/benchmarks.md} for {@code soak.messages}, {@code soak.faults} and {@code soak.seed}.
  */
 @Tag("once")
 @Tag("extended")
@@ -57,7 +58,13 @@ class SoakTest {
             }
             awaitBookings(cluster, (long) orders * PER_ORDER);
             cluster.pubsub.awaitEmpty("orders-sub", Duration.ofMinutes(5));
+            awaitOn(cluster, "all sends", () -> cluster.database.count("ACT_RU_EXECUTION", "true") == 0);
+            cluster.pubsub.awaitEmpty("invoices-sub", Duration.ofMinutes(5));
+            awaitOn(cluster, "all invoices", () -> cluster.database.count("FLW_PUBSUB_INBOX", "STATE_ = 'OPEN'") == 0);
 
+            assertThat(cluster.database.strings("select ORDER_ from INVOICE"))
+                    .hasSize(orders)
+                    .doesNotHaveDuplicates();
             assertThat(cluster.database.strings(
                             "select string_agg(TEXT_, ' ' order by ID_) from LEDGER group by ORDER_"))
                     .hasSize(orders)
@@ -86,12 +93,16 @@ class SoakTest {
     }
 
     private static void awaitBookings(SoakCluster cluster, long count) {
-        await(count + " bookings")
+        awaitOn(cluster, count + " bookings", () -> cluster.database.count("LEDGER", "true") >= count);
+    }
+
+    private static void awaitOn(SoakCluster cluster, String what, BooleanSupplier condition) {
+        await(what)
                 .pollInterval(Duration.ofMillis(250))
                 .atMost(Duration.ofMinutes(5))
                 .until(() -> {
                     cluster.restartDeadNodes();
-                    return cluster.database.count("LEDGER", "true") >= count;
+                    return condition.getAsBoolean();
                 });
     }
 }

@@ -1,0 +1,103 @@
+package io.github.flowablepubsub.system;
+
+import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.server.FaultyPubSub;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The sending side of the cluster: each order sends two events, one after the other. Its invariant is that each event arrives, and that
+ * after deduplication by its id it arrives once and in order.
+ */
+final class Outbox {
+    /** Of the channel, its topic, the event and the process. */
+    private static final String NAME = "outbox";
+
+    private static final List<String> EVENTS = List.of("first", "second");
+
+    enum Fault {
+        UNAVAILABLE,
+        QUOTA,
+        LOST_CONFIRMATIONS
+    }
+
+    private final FaultyPubSub pubSub;
+    private final List<String> orders = new ArrayList<>();
+
+    Outbox(FaultyPubSub pubSub, Node node) {
+        this.pubSub = pubSub;
+        pubSub.server.createTopic(NAME);
+        node.deployEvents(Map.of(
+                "outbox.event",
+                Models.event(NAME),
+                "outbox.channel",
+                Models.outbound(NAME, "{\"timeout\": \"PT1S\"}")));
+        node.deployProcess(Models.chain(
+                NAME,
+                EVENTS.stream().map(id -> Models.sendTask(id, NAME, NAME, "")).toArray(String[]::new)));
+    }
+
+    void send(String order, Node node) {
+        orders.add(order);
+        node.engine.getRuntimeService().startProcessInstanceByKey(NAME, Map.of("auftragId", order));
+    }
+
+    void fail(Fault fault) {
+        switch (fault) {
+            case UNAVAILABLE -> pubSub.refuse(NAME, Status.UNAVAILABLE);
+            case QUOTA -> pubSub.refuse(NAME, Status.RESOURCE_EXHAUSTED);
+            case LOST_CONFIRMATIONS -> pubSub.loseConfirmations(NAME, () -> true);
+        }
+    }
+
+    void heal() {
+        pubSub.heal(NAME);
+    }
+
+    static List<Sends.Send> unsent(Node node) {
+        return node.pubsub.inbox().sends(100).unsent();
+    }
+
+    List<Violation> violations(Node node) {
+        List<Violation> found = new ArrayList<>();
+        unsent(node).forEach(send -> found.add(Violation.ofCluster("an event is not sent: " + send)));
+        Map<String, List<String>> arrived = deduplicatedBodies();
+        for (String order : orders) {
+            List<String> expected = EVENTS.stream()
+                    .map(text -> "{\"auftragId\":\"%s\",\"text\":\"%s\"}".formatted(order, text))
+                    .toList();
+            if (!expected.equals(arrived.get(order))) {
+                found.add(new Violation(null, Set.of(order), "order " + order + " has sent " + arrived.get(order)));
+            }
+        }
+        return found;
+    }
+
+    /** By ordering key. */
+    private Map<String, List<String>> deduplicatedBodies() {
+        Set<String> ids = new HashSet<>();
+        Map<String, List<String>> bodies = new HashMap<>();
+        for (PubsubMessage message : pubSub.server.published(NAME)) {
+            if (ids.add(message.getAttributesOrThrow("flowable-event-id"))) {
+                bodies.computeIfAbsent(message.getOrderingKey(), key -> new ArrayList<>())
+                        .add(message.getData().toStringUtf8());
+            }
+        }
+        return bodies;
+    }
+
+    void clear() {
+        orders.clear();
+        pubSub.refused(NAME).clear();
+        pubSub.server.deleteTopic(NAME);
+        pubSub.server.createTopic(NAME);
+    }
+}
