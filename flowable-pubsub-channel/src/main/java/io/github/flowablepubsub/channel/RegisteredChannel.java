@@ -3,7 +3,7 @@ package io.github.flowablepubsub.channel;
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.reading.Gzip;
+import io.github.flowablepubsub.reading.Compression;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
@@ -57,6 +57,6 @@ public record RegisteredChannel(
 
     /** Returns the extra bytes that a compressed body takes while it is read; 0 for an uncompressed body. */
     public long inflatedSize(ByteString body) {
-        return Gzip.inflatedSize(body, config.readingLimits());
+        return Compression.inflatedSize(body, config.readingLimits());
     }
 }

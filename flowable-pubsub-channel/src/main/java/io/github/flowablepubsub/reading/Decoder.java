@@ -19,13 +19,13 @@ public interface Decoder {
     static Decoder json(Consumer<String> engineDeserializer) {
         JsonFactory syntax = JsonSyntax.acceptedBy(engineDeserializer);
         return (body, attributes, limits) ->
-                new JsonBody(JsonSource.of(Gzip.inflateText(body, limits), syntax), limits);
+                new JsonBody(JsonSource.of(Compression.inflateText(body, limits), syntax), limits);
     }
 
     /** Returns an XML decoder that refuses document type declarations. */
     static Decoder xml() {
         return (body, attributes, limits) ->
-                new XmlBody(new XmlParser(Gzip.inflateText(body, limits), attributes, limits));
+                new XmlBody(new XmlParser(Compression.inflateText(body, limits), attributes, limits));
     }
 
     /** Returns a decoder that leaves the body unparsed, as text or bytes. */

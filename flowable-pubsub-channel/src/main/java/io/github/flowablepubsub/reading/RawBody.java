@@ -11,7 +11,7 @@ final class RawBody extends Body {
     }
 
     byte[] bytes() {
-        return Gzip.inflateGzip(body, limits);
+        return Compression.inflateGzip(body, limits);
     }
 
     @Override

@@ -60,7 +60,7 @@ public record SchemaDecoder(
     public Body open(byte[] body, Map<String, String> attributes, Limits limits) {
         TopicSchema writer = writer(attributes.get(REVISION));
         // A body that Pub/Sub has validated against the schema is never compressed, even if it begins like gzip.
-        byte[] data = attributes.containsKey(ENCODING) ? body : Gzip.inflate(body, limits);
+        byte[] data = attributes.containsKey(ENCODING) ? body : Compression.inflate(body, limits);
         String encoding = attributes.getOrDefault(ENCODING, defaultEncoding);
         if (encoding.equalsIgnoreCase("binary")) {
             return new TreeBody(writer.binary(data, limits), limits);

@@ -11,14 +11,14 @@ import java.util.zip.ZipException;
 
 /** Inflates gzip and zlib bodies. They are recognised by their header, because publishers do not agree on an attribute. */
 @Internal
-public final class Gzip {
+public final class Compression {
 
     private static final ByteString GZIP_MAGIC = ByteString.copyFrom(new byte[] {0x1f, (byte) 0x8b, 8});
 
     /** The first byte of zlib with the default window size. Neither JSON nor XML can begin with it. */
     private static final byte USUAL_ZLIB = 0x78;
 
-    private Gzip() {}
+    private Compression() {}
 
     /** Returns the bytes that inflating the body allocates; 0 if it is not compressed, is corrupt, or exceeds the limit. */
     public static int inflatedSize(ByteString body, Limits limits) {
