@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.reading.FieldTypes;
 import java.math.BigDecimal;
 import java.sql.Time;
 import java.time.LocalDateTime;
@@ -50,10 +51,9 @@ public final class OutboundText {
 
     private static String plainDigits(Number number) {
         String text = number.toString();
-        if (!text.contains("E")) {
-            return text;
+        if (number instanceof BigDecimal exact) {
+            return Math.abs((long) exact.scale()) > MAX_SCALE ? text : exact.toPlainString();
         }
-        BigDecimal digits = number instanceof BigDecimal exact ? exact : new BigDecimal(text).stripTrailingZeros();
-        return Math.abs((long) digits.scale()) > MAX_SCALE ? text : digits.toPlainString();
+        return text.contains("E") ? FieldTypes.plainDigits(number) : text; // 5.0 stays 5.0, as receivers know it
     }
 }

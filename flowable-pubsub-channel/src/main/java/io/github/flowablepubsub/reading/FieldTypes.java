@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.io.NumberOutput;
 import io.github.flowablepubsub.Internal;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -74,6 +75,20 @@ public final class FieldTypes {
         } catch (ArithmeticException | NumberFormatException e) {
             return null;
         }
+    }
+
+    /**
+     * Returns a finite number of a primitive type without an exponent. Uses Jackson's shortest digits, because those of
+     * {@code Double.toString} differ between JDK 17 and later ones.
+     */
+    public static String plainDigits(Number number) {
+        if (number instanceof Long || number instanceof Integer) {
+            return number.toString();
+        }
+        String digits = number instanceof Float single
+                ? NumberOutput.toString(single.floatValue(), true)
+                : NumberOutput.toString(number.doubleValue(), true);
+        return new BigDecimal(digits).stripTrailingZeros().toPlainString();
     }
 
     private static BigDecimal number(String text) {

@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.reading;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,21 +38,10 @@ class TreeVisitor {
     /** Visits a number, in plain digits. NaN and the infinities are passed as text, because JSON has no such numbers. */
     final void number(@Nullable String name, Number number) {
         if (Double.isFinite(number.doubleValue())) {
-            scalar(name, Kind.NUMBER, () -> plainDigits(number));
+            scalar(name, Kind.NUMBER, () -> FieldTypes.plainDigits(number));
         } else {
             scalar(name, Kind.TEXT, number::toString);
         }
-    }
-
-    /** Uses Jackson's shortest digits, because those of {@code Double.toString} differ between JDK 17 and later ones. */
-    private static String plainDigits(Number number) {
-        if (number instanceof Long || number instanceof Integer) {
-            return number.toString();
-        }
-        String digits = number instanceof Float single
-                ? NumberOutput.toString(single.floatValue(), true)
-                : NumberOutput.toString(number.doubleValue(), true);
-        return new BigDecimal(digits).stripTrailingZeros().toPlainString();
     }
 
     /** Sets further names under which the next member can be found. */
