@@ -28,7 +28,7 @@ class TestDatabaseTest {
                 .contains(
                         switch (kind) {
                             case H2 -> "2.";
-                            case POSTGRES -> "PostgreSQL 17.6";
+                            case POSTGRES -> "PostgreSQL 18.3";
                             case POSTGRES_14 -> "PostgreSQL 14.22";
                             case MARIADB -> "11.4.5-MariaDB";
                         });

@@ -4,9 +4,9 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("once") // on one Flowable line, see .ci/run
-class InboxPostgres17Test extends InboxContract {
+class InboxPostgres18Test extends InboxContract {
 
-    InboxPostgres17Test() {
+    InboxPostgres18Test() {
         super(TestDatabase.POSTGRES);
     }
 }

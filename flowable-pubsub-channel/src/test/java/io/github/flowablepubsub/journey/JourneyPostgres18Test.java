@@ -2,9 +2,9 @@ package io.github.flowablepubsub.journey;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
 
-class JourneyPostgres17Test extends JourneyContract {
+class JourneyPostgres18Test extends JourneyContract {
 
-    JourneyPostgres17Test() {
+    JourneyPostgres18Test() {
         super(TestDatabase.POSTGRES);
     }
 }

@@ -4,9 +4,9 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("once") // on one Flowable line, see .ci/run
-class PlanPostgres17Test extends PlanContract {
+class PlanPostgres18Test extends PlanContract {
 
-    PlanPostgres17Test() {
+    PlanPostgres18Test() {
         super(TestDatabase.POSTGRES);
     }
 }
