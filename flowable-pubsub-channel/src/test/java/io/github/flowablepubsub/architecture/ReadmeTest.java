@@ -75,7 +75,6 @@ class ReadmeTest {
                 node.deployProcess(snippet("README.md", "file: auftrag.bpmn20.xml"));
                 RuntimeService runtimeService = node.engine.getRuntimeService();
                 runtimeService.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
-                assertThat(source()).contains(squeezed(snippet("README.md", "java: start")));
 
                 inbox.messageInState(server.publish("rueckmeldungen", published.group(1), Map.of()), "DONE");
                 assertThat(node.engine
@@ -104,6 +103,24 @@ class ReadmeTest {
                         .hasSize(2));
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "src/main/resources/, application.properties",
+        "src/main/resources/eventregistry/, auftrag.channel",
+        "src/main/resources/eventregistry/, auftrag.event",
+        "src/main/resources/processes/, auftrag.bpmn20.xml"
+    })
+    void theReadmeShowsTheQuickStartsResources(String folder, String name) throws IOException {
+        assertThat(snippet("README.md", "file: " + name) + "\n").isEqualTo(page("quick-start/" + folder + name));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', pom.xml", "src/main/java/com/example/orders/, Application.java"})
+    void theReadmeShowsPartsOfTheQuickStartsOtherFiles(String folder, String name) throws IOException {
+        assertThat(squeezed(page("quick-start/" + folder + name)))
+                .contains(squeezed(snippet("README.md", "file: " + name)));
     }
 
     @ParameterizedTest
@@ -148,7 +165,7 @@ class ReadmeTest {
     void javaStandsInOurTestsAsItIsShown_andDependenciesAreOurModules() throws IOException {
         StringBuilder tests = new StringBuilder();
         try (Stream<Path> files = Files.walk(ROOT)) {
-            for (Path file : files.filter(path -> path.toString().matches(".*/src/test/.*\\.java"))
+            for (Path file : files.filter(path -> path.toString().matches(".*/(src/test|quick-start/src)/.*\\.java"))
                     .toList()) {
                 tests.append(squeezed(Files.readString(file)));
             }
@@ -163,7 +180,8 @@ class ReadmeTest {
                     String[] parts = squeezed(java.group(1)).split(" ?… ?");
                     assertThat(parts).as("%s shows %s", page, java.group(1)).allMatch(part -> tests.indexOf(part) >= 0);
                 }
-                Matcher module = Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>")
+                Matcher module = Pattern.compile(
+                                "<artifactId>(flowable-pubsub.*)</artifactId>\\s*<version>(.*)</version>")
                         .matcher(Files.readString(page));
                 while (module.find()) {
                     assertThat(page(module.group(1) + "/pom.xml"))
@@ -175,8 +193,7 @@ class ReadmeTest {
 
     @Test
     void theTestOfAnAppIsOneOfOurs() throws IOException {
-        Path test = ROOT.resolve(
-                "flowable-pubsub-starter/src/test/java/io/github/flowablepubsub/quickstart/AuftragTest.java");
+        Path test = ROOT.resolve("quick-start/src/test/java/com/example/orders/AuftragTest.java");
         assertThat(squeezed(Files.readString(test)))
                 .endsWith(squeezed(snippet("docs/testing.md", "java: AuftragTest") + "\n"));
     }

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.quickstart;
+package com.example.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,8 +30,8 @@ class AuftragTest {
 
     @Test
     void aMessageTriggersItsOrder(@Autowired RuntimeService runtime, @Autowired TaskService tasks) {
-        runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
-        String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4711\"}");
+        runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4712"));
+        String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4712\"}");
 
         assertThat(inbox.awaitOutcome(id).state()).isEqualTo("DONE");
         assertThat(tasks.createTaskQuery().taskDefinitionKey("rechnungStellen").list())
