@@ -2,10 +2,12 @@ package com.example.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.server.ModelAssertions;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.PubSubTopic;
 import io.github.flowablepubsub.server.TestInbox;
 import java.util.Map;
+import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +25,9 @@ class AuftragTest {
     @Autowired
     TestInbox inbox;
 
+    @Autowired
+    ProcessEngine processEngine;
+
     @AfterEach
     void reset() {
         inbox.reset();
@@ -30,6 +35,7 @@ class AuftragTest {
 
     @Test
     void aMessageTriggersItsOrder(@Autowired RuntimeService runtime, @Autowired TaskService tasks) {
+        ModelAssertions.assertNoFindings(processEngine);
         runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4712"));
         String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4712\"}");
 
