@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 
 /** An app without a web server and an async executor. Its JVM runs for as long as it has a non-daemon thread. */
 @Tag("once")
@@ -28,7 +30,7 @@ class KeepAliveTest {
 
     @Test
     void aWorkerRunsUntilItsContextCloses() throws Exception {
-        try (var app = runMain()) {
+        try (var app = runMain(TestApp.App.class)) {
             await().during(Duration.ofSeconds(1))
                     .until(() -> !nonDaemonThreads().isEmpty());
             assertThat(app.isRunning()).isTrue();
@@ -43,20 +45,44 @@ class KeepAliveTest {
                 "--flowable.pubsub.subscriber.enabled=false --flowable.pubsub.relay.enabled=false"
             })
     void aBatchJobThatConsumesNothingExits(String arguments) throws Exception {
-        try (var app = runMain(arguments.split(" "))) {
+        try (var app = runMain(TestApp.App.class, arguments.split(" "))) {
             await().untilAsserted(() -> assertThat(nonDaemonThreads()).isEmpty());
             assertThat(app.isRunning()).isTrue();
         }
     }
 
-    private ConfigurableApplicationContext runMain(String... arguments) throws Exception {
+    /** Fails in the last phase of the start, as a failed model check does. */
+    static class FailingStart implements SmartLifecycle {
+
+        @Override
+        public void start() {
+            throw new IllegalStateException("no start");
+        }
+
+        @Override
+        public void stop() {}
+
+        @Override
+        public boolean isRunning() {
+            return false;
+        }
+    }
+
+    @Test
+    void aWorkerWhoseStartFailsExits() {
+        assertThatThrownBy(() -> runMain(FailingStart.class).close()).hasRootCauseMessage("no start");
+
+        await().untilAsserted(() -> assertThat(nonDaemonThreads()).isEmpty());
+    }
+
+    private ConfigurableApplicationContext runMain(Class<?> beans, String... arguments) throws Exception {
         String[] all = Stream.concat(
                         Stream.of(
                                 "--flowable.async-executor-activate=false",
                                 "--flowable.async-history-executor-activate=false"),
                         Stream.of(arguments))
                 .toArray(String[]::new);
-        FutureTask<ConfigurableApplicationContext> main = new FutureTask<>(() -> testApp.run(all));
+        FutureTask<ConfigurableApplicationContext> main = new FutureTask<>(() -> testApp.run(beans, all));
         Thread thread = new Thread(threads, main, "main");
         thread.setDaemon(false);
         thread.start();
