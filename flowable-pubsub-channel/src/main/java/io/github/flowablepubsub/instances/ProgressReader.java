@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class ProgressReader {
     private static final int MAX_CALLS = 20;
 
-    /** The most overdue tokens that are told from waiting ones. */
-    private static final int MAX_OVERDUE = 10_000;
+    /** The most overdue tokens that are read. Further ones count as waiting. */
+    private static final int MAX_OVERDUE = 1000;
 
     private final InboxSession session;
     private final ChannelRegistry channels;

@@ -33,7 +33,7 @@ final class TimelineBuilder {
     private final Map<String, String> callers;
     private final List<Timeline.Entry> entries = new ArrayList<>();
 
-    /** The correlation key of the first message that triggered each instance. */
+    /** The correlation key of the first message that triggered each instance, or else of its oldest wait. */
     private final Map<String, String> keys = new HashMap<>();
 
     private final Map<String, Map<String, String>> activityNames = new HashMap<>();
@@ -89,7 +89,7 @@ final class TimelineBuilder {
             waiting = new WaitQuery(session, channels, instances.keySet())
                     .waiting(TimelineSearch.MAX_ENTRIES)
                     .instances();
-            waiting.forEach(wait -> addName(wait.instance(), wait.activity()));
+            waiting.forEach(this::add);
             SendQuery sends = new SendQuery(session);
             unsent = sends.find(instances.keySet(), null, TimelineSearch.MAX_ENTRIES)
                     .unsent();
@@ -98,6 +98,13 @@ final class TimelineBuilder {
         }
         entries.sort(Comparator.comparing(Timeline.Entry::at));
         return new Timeline(entries, namedInstances(), waiting, unsent, suggestions, complete, failed);
+    }
+
+    private void add(WaitingInstance wait) {
+        addName(wait.instance(), wait.activity());
+        if (wait.correlationKey() != null) {
+            keys.putIfAbsent(wait.instance(), wait.correlationKey());
+        }
     }
 
     private List<FailedJob> failedJobs(List<Sends.Send> unsent) {

@@ -43,8 +43,8 @@ public record Timeline(
      *
      * @param ended null while it runs
      * @param name name of the process or case, or its key if it has none
-     * @param correlationKey the key of the first message that triggered it, or else the values of its variables that
-     *     are named like a correlation parameter; null if neither is known
+     * @param correlationKey the key of the first message that triggered it; else the key that it waits for, or the
+     *     values of its variables that are named like a correlation parameter; null if none is known
      * @param caller id of the process instance whose call activity started it; null if there is none
      * @param activityNames the model's names of the activities that the timeline's entries and waits refer to, by id
      */

@@ -326,6 +326,16 @@ abstract class TimelineContract {
     }
 
     @Test
+    void anInstanceWithoutMessagesIsKnownByTheKeyThatItWaitsFor() {
+        lab.node.deployProcess(Models.chain("renamed", Models.catchEvent("wait").replace("${auftragId}", "${number}")));
+        String instance = runtime.startProcessInstanceByKey("renamed", Map.of("number", "n-77"))
+                .getId();
+        assertThat(inbox.search(instance).instances())
+                .extracting(Timeline.Instance::correlationKey)
+                .containsExactly("n-77");
+    }
+
+    @Test
     void anOrderOutlivesItsDefinition() {
         lab.node.deployProcess(Models.chain("removed", send("tell", "out", "", SYNCHRONOUS)));
         String instance = lab.startOrder("removed", "d-1");
