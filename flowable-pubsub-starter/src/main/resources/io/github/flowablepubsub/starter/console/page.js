@@ -12,15 +12,6 @@ export function el(tag, attributes, ...content) {
 }
 
 /**
- * @param {string} tag
- * @param {Attributes} attributes
- * @param {Content[]} content
- */
-export function svg(tag, attributes, ...content) {
-  return build(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, content);
-}
-
-/**
  * @param {Content} content
  * @returns {(Node | string)[]}
  */
