@@ -37,7 +37,7 @@ public final class SchemaClient {
      */
     public String definition(RegisteredChannel channel, String revision) throws IOException {
         PubSubConnection connection =
-                connections.inbound(channel.id().key(), channel.config().connection());
+                connections.inbound(channel.config().key(), channel.config().connection());
         var executor = InstantiatingExecutorProvider.newBuilder()
                 .setExecutorThreadCount(1)
                 .build();
