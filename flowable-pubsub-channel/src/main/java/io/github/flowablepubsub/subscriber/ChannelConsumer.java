@@ -49,7 +49,9 @@ final class ChannelConsumer {
     private final StreamFlowControl flow;
 
     private final AtomicInteger outstanding = new AtomicInteger();
-    private final AtomicBoolean checking = new AtomicBoolean();
+
+    /** Set while a check runs, and until the start, so that no check pulls from a subscription that is still being created. */
+    private final AtomicBoolean checking = new AtomicBoolean(true);
 
     /**
      * When a message was last acked or nacked, or arrived while none was outstanding. Used to detect a hanging intake.
@@ -100,6 +102,7 @@ final class ChannelConsumer {
 
     void start() {
         pull.connections().autoCreate().subscription(subscription);
+        checking.set(false);
         requestCheck();
         checkSubscription(channel);
     }
