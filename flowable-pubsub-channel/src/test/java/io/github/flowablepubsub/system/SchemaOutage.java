@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.system;
 
+import com.google.common.io.Resources;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.pubsub.v1.Schema;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -39,7 +39,9 @@ record SchemaOutage(ChannelSpec channel, long millis, List<Step> meanwhile) impl
     static void commitRevision(PubSubServer server, ChannelSpec channel) {
         try {
             server.commitSchema(
-                    channel.key(), Schema.Type.AVRO, Files.readString(Path.of("src/test/resources", SCHEMA)));
+                    channel.key(),
+                    Schema.Type.AVRO,
+                    Resources.toString(Resources.getResource(SCHEMA), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
