@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
@@ -47,7 +48,13 @@ final class JobRetry {
     private boolean unlessMoved(String job, Function<InboxSession, Boolean> retry) {
         try {
             return transactions.call(retry);
-        } catch (FlowableOptimisticLockingException | FlowableObjectNotFoundException e) {
+        } catch (RuntimeException e) {
+            // Flowable inserts the executable job before it deletes the old one, so a lost race may be a duplicate key.
+            if (!(e instanceof FlowableOptimisticLockingException
+                    || e instanceof FlowableObjectNotFoundException
+                    || DatabaseFailures.isDuplicateKey(e))) {
+                throw e;
+            }
             log.debug("The job executor or another operator moved job {} first", job, e);
             return false;
         }
