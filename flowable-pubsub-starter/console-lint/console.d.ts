@@ -46,13 +46,13 @@ type Preview = { problem?: string; correlationKey?: string; events: { key: strin
 type Wait = Receiver & {
   instance: string; correlationKey?: string; activityName?: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean;
 };
-type WaitGroup = { process: string; processName?: string; activity: string; activityName?: string; event: string; instances: number; overdue: number };
-type Waits = { instances: Wait[]; instanceCount: number; overdueCount: number; next?: string };
+type WaitGroup = { process: string; processName?: string; activity: string; activityName?: string; event: string; waits: number; overdue: number };
+type Waits = { instances: Wait[]; instanceCount: number; overdueCount: number; groups: WaitGroup[]; next?: string };
 type Send = {
   job: string; state: "PENDING" | "FAILING" | "DEAD_LETTERED"; channel: string; event: string;
   instance: string; businessKey?: string; activity: string; activityName?: string; since?: string; nextAttempt?: string; error?: string;
 };
-type Sends = { channels: { channel: string; pending: number; failing: number; deadLettered: number }[]; unsent: Send[] };
+type Sends = { channels: { channel: string; pending: number; failing: number; deadLettered: number }[]; unsent: Send[]; correlationKeys: Record<string, string> };
 
 type AuditOperation = { first: AuditEntry; entries: number; channels: string[] };
 type AuditEntry = ChannelKey & {

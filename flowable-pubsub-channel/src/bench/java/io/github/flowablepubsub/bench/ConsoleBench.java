@@ -95,7 +95,6 @@ final class ConsoleBench {
     }
 
     private long waits(Waits.Filter filter, String after) {
-        inbox.waitGroups(new Waits.Filter(null, null, null, filter.olderThan(), filter.overdue()));
         return inbox.waiting(filter, after, PAGE).instanceCount();
     }
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventregistry.api.EventDefinition;
@@ -84,6 +86,24 @@ final class CorrelationLookup {
 
     List<String> withVariable(String key, int limit) {
         return variables.isEmpty() ? List.of() : mapper.withVariable(variables, key, limit);
+    }
+
+    /**
+     * Returns a key by which people know each instance: that of a message that it has received, or else the value of a
+     * correlation variable. Instances with neither are left out.
+     */
+    Map<String, String> keysByInstance(Collection<String> instances) {
+        Map<String, String> keys = new TreeMap<>();
+        if (!instances.isEmpty() && !variables.isEmpty()) {
+            mapper.variableTexts(instances, variables, instances.size() * variables.size())
+                    .forEach(variable -> keys.putIfAbsent(variable.instance(), Keys.column(variable.text())));
+        }
+        for (String instance : instances) {
+            mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, List.of(instance), 1).stream()
+                    .filter(message -> message.correlationKey() != null)
+                    .forEach(message -> keys.put(instance, message.correlationKey()));
+        }
+        return keys;
     }
 
     List<String> keysOf(Collection<String> instances) {

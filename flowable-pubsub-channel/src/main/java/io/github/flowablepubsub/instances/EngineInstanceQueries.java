@@ -12,8 +12,12 @@ import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +38,7 @@ public final class EngineInstanceQueries implements InstanceQueries {
         if (filter.overdue() && !WaitQuery.anyLimit(channels)) {
             return WaitQuery.NONE;
         }
-        return transactions.call(session -> new WaitQuery(session, channels, null).page(filter, after, limit));
-    }
-
-    @Override
-    public List<Waits.Group> waitGroups(Waits.Filter filter) {
-        return transactions.call(session -> new WaitQuery(session, channels, null).groups(filter));
+        return transactions.call(session -> new WaitQuery(session, channels, null, filter).page(after, limit));
     }
 
     @Override
@@ -49,7 +48,27 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     @Override
     public Sends sends(int limit) {
-        return transactions.call(session -> new SendQuery(session).find(null, null, limit));
+        return transactions.call(session -> {
+            Sends sends = new SendQuery(session).find(null, null, limit);
+            List<String> senders =
+                    sends.unsent().stream().map(Sends.Send::instance).distinct().toList();
+            return new Sends(sends.channels(), sends.unsent(), keys(session, senders));
+        });
+    }
+
+    @Override
+    public @Nullable String keyOf(InboxSession session, String instance) {
+        return session.instances().instances(InstanceTable.ACT_RU_EXECUTION, false, List.of(instance), 1).stream()
+                .map(InstanceRow::businessKey)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseGet(() -> keys(session, List.of(instance)).get(instance));
+    }
+
+    private Map<String, String> keys(InboxSession session, List<String> instances) {
+        return instances.isEmpty()
+                ? Map.of()
+                : new CorrelationLookup(session.instances(), channels).keysByInstance(instances);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.InstanceStatus;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
@@ -69,10 +70,10 @@ public final class InstanceMonitor {
     }
 
     private Overdue findOverdue(InboxSession session) {
-        WaitQuery query = new WaitQuery(session, channels, null);
-        List<WaitRow> rows = query.newestOverdue(MAX_TRACKED);
+        WaitQuery query = new WaitQuery(session, channels, null, Waits.Filter.OVERDUE);
+        List<WaitRow> rows = query.newest(MAX_TRACKED);
         return new Overdue(
-                query.overdueByChannel(),
+                query.instancesByChannel(),
                 rows.stream().map(WaitRow::id).collect(Collectors.toSet()),
                 query.describe(
                         rows.stream()

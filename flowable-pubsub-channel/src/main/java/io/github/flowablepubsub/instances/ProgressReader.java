@@ -120,8 +120,8 @@ final class ProgressReader {
     private List<Progress.Tokens> tokens() {
         Map<String, Long> executions = byActivity(mapper.executions(instance));
         Map<String, Long> failed = byActivity(mapper.failedJobCounts(instance));
-        Map<String, Long> overdue = new WaitQuery(session, channels, List.of(instance))
-                .page(Waits.Filter.OVERDUE, null, MAX_OVERDUE).instances().stream()
+        Map<String, Long> overdue = new WaitQuery(session, channels, List.of(instance), Waits.Filter.OVERDUE)
+                .waiting(MAX_OVERDUE).instances().stream()
                         .map(WaitingInstance::activity)
                         .filter(Objects::nonNull)
                         .collect(Collectors.groupingBy(activity -> activity, Collectors.counting()));

@@ -59,7 +59,7 @@ final class SimilarKeys {
         if (groups.isEmpty()) {
             return List.of();
         }
-        List<Cutoff> all = query.allOf(groups);
+        List<Cutoff> all = query.cutoffs(groups);
         Map<String, String> keysByHash = hashes(variants(message.correlationKey()), groups);
         Set<WaitRow> rows = new LinkedHashSet<>(query.newest(all, MAX_COMPARED));
         for (List<String> hashes : Iterables.partition(keysByHash.keySet(), HASHES_PER_QUERY)) {

@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.InstanceMapper.Cutoff;
-import io.github.flowablepubsub.store.InstanceMapper.WaitCount;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceCount;
 import io.github.flowablepubsub.store.InstanceMapper.WaitCursor;
 import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
 import io.github.flowablepubsub.support.Texts;
@@ -15,13 +15,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -32,10 +31,7 @@ import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One query for waiting instances, within a transaction. The database groups the subscriptions by activity, so models and
- * policies are consulted once per activity, not per instance.
- */
+/** One query for the waiting instances that match a filter, within a transaction. */
 final class WaitQuery {
 
     static final Waits NONE = new Waits(Map.of(), List.of());
@@ -43,15 +39,13 @@ final class WaitQuery {
     /** The tolerance for subscriptions dated in the future, because another node's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
-    /** How many of a channel's messages are read to find out which events it brings. */
-    private static final int RECENT_MESSAGES = 1000;
-
     /** A page's cursor: the creation time in seconds and nanoseconds, and the id of its last subscription. */
     private static final Pattern CURSOR = Pattern.compile("(\\d{1,11})\\.(\\d{1,9})_(.+)");
 
     private final InstanceMapper mapper;
     private final @Nullable Collection<String> instances;
-    private final Map<String, Expectation> expectations = new TreeMap<>();
+    private final Waits.Filter filter;
+    private final WaitGroups groups;
 
     /** The engine's clock, which also dates its subscriptions. */
     private final Instant now = CommandContextUtil.getProcessEngineConfiguration()
@@ -59,24 +53,24 @@ final class WaitQuery {
             .getCurrentTime()
             .toInstant();
 
-    /** Creates a query for the given instances, or for all of them if {@code instances} is null. */
+    /** Creates a query for all waits of the given instances, or of all instances if {@code instances} is null. */
     WaitQuery(InboxSession session, ChannelRegistry channels, @Nullable Collection<String> instances) {
+        this(session, channels, instances, Waits.Filter.ALL);
+    }
+
+    WaitQuery(
+            InboxSession session,
+            ChannelRegistry channels,
+            @Nullable Collection<String> instances,
+            Waits.Filter filter) {
         this.mapper = session.instances();
         this.instances = instances;
-        Map<ChannelId, Set<String>> recent = new HashMap<>();
-        Function<ChannelId, Set<String>> recentEvents = channel -> recent.computeIfAbsent(
-                channel, id -> Set.copyOf(session.operators().recentEvents(id, RECENT_MESSAGES)));
-        for (InstanceMapper.WaitGroup group : mapper.waitGroups(instances)) {
-            Expectation.find(channels.all(), WaitPoint.of(group), recentEvents)
-                    .ifPresent(expectation -> expectations.put(group.id(), expectation));
-        }
+        this.filter = filter;
+        this.groups = new WaitGroups(session, channels, instances, now, filter.olderThan());
     }
 
     static boolean anyLimit(ChannelRegistry channels) {
-        return channels.all().stream()
-                .map(channel -> channel.config().policy())
-                .flatMap(policy -> Stream.concat(Stream.of(policy), policy.events().values().stream()))
-                .anyMatch(policy -> policy.expectWithin() != null);
+        return WaitGroups.limits(channels).findAny().isPresent();
     }
 
     static boolean hasCases() {
@@ -87,132 +81,144 @@ final class WaitQuery {
 
     /** Returns the longest waits. */
     Waits waiting(int limit) {
-        return page(Waits.Filter.ALL, null, limit);
+        return page(null, limit);
     }
 
-    /** Returns a page of waits, longest first, with the totals of the filter. */
-    Waits page(Waits.Filter filter, @Nullable String after, int limit) {
+    /** Returns a page of waits, longest first, with the totals of all pages. */
+    Waits page(@Nullable String after, int limit) {
         WaitCursor cursor = after == null ? null : cursor(after);
-        List<Cutoff> cutoffs = cutoffs(filter);
-        Map<String, WaitCount> byChannel = count(cutoffs, Expectation::channel);
-        if (byChannel.isEmpty()) {
-            return NONE;
+        List<Expectation> matching = matching();
+        if (matching.isEmpty()) {
+            return new Waits(Map.of(), List.of(), 0, 0, byActivity(), null);
         }
-        // An instance can wait for several channels, so their counts do not add up.
-        Collection<WaitCount> total = (byChannel.size() == 1 ? byChannel : count(cutoffs, any -> "")).values();
-        Map<String, Long> subscriptions = new TreeMap<>();
-        byChannel.forEach((channel, count) -> subscriptions.put(channel, count.subscriptions()));
+        Map<String, Long> byChannel = new TreeMap<>();
+        matching.forEach(group -> byChannel.merge(group.channel(), count(group), Long::sum));
+        InstanceCount total = countInstances(matching);
         // One extra row reveals whether there is another page.
-        List<WaitRow> rows = mapper.waits(cutoffs, instances, cursor, hasCases(), false, limit + 1);
+        List<WaitRow> rows = mapper.waits(cutoffs(matching), instances, cursor, hasCases(), false, limit + 1);
         return new Waits(
-                subscriptions,
+                byChannel,
                 describe(rows.subList(0, Math.min(limit, rows.size())), Map.of()),
-                total.stream().mapToLong(WaitCount::instances).sum(),
-                total.stream().mapToLong(WaitCount::overdue).sum(),
+                total.instances(),
+                total.overdue(),
+                byActivity(),
                 rows.size() > limit ? cursor(rows.get(limit - 1)) : null);
     }
 
-    /** Counts the instances by process, activity and event, largest group first. */
-    List<Waits.Group> groups(Waits.Filter filter) {
-        Map<List<String>, Expectation> examples = new HashMap<>();
-        expectations.values().forEach(each -> examples.merge(place(each), each, WaitQuery::laterVersion));
-        List<Waits.Group> groups = new ArrayList<>();
-        count(cutoffs(filter), WaitQuery::place).forEach((place, count) -> {
-            Expectation example = Objects.requireNonNull(examples.get(place));
-            WaitPoint point = example.point();
-            groups.add(new Waits.Group(
-                    point.process(),
-                    point.processName(),
-                    point.activity(),
-                    point.activityName(),
-                    example.event(),
-                    count.instances(),
-                    count.overdue()));
-        });
-        groups.sort(Comparator.comparingLong(Waits.Group::instances).reversed());
-        return groups;
-    }
-
-    private static List<String> place(Expectation expectation) {
-        return List.of(expectation.point().process(), expectation.point().activity(), expectation.event());
-    }
-
-    private static Expectation laterVersion(Expectation one, Expectation other) {
-        return other.point().version() > one.point().version() ? other : one;
-    }
-
-    /** Counts the overdue instances by channel. */
-    Map<String, Long> overdueByChannel() {
-        Map<String, Long> overdue = new TreeMap<>();
-        count(cutoffs(Waits.Filter.OVERDUE), Expectation::channel)
-                .forEach((channel, count) -> overdue.put(channel, count.instances()));
-        return overdue;
-    }
-
-    /** Returns the most recent of the overdue waits, oldest first. */
-    List<WaitRow> newestOverdue(int limit) {
-        return newest(cutoffs(Waits.Filter.OVERDUE), limit);
-    }
-
-    List<WaitRow> newest(List<Cutoff> cutoffs, int limit) {
-        return cutoffs.isEmpty() ? List.of() : mapper.waits(cutoffs, instances, null, hasCases(), true, limit);
-    }
-
-    /** Returns the groups of subscriptions that a channel can serve, optional waits included. */
-    Collection<Expectation> expectations() {
-        return expectations.values();
-    }
-
-    /** Selects all subscriptions of the given groups. */
-    List<Cutoff> allOf(List<Expectation> groups) {
-        return List.of(new Cutoff(groups.stream().map(Expectation::id).toList(), now.plus(CLOCK_SKEW)));
-    }
-
-    /** Translates a filter into the time by which each group's subscriptions must have been created. */
-    private List<Cutoff> cutoffs(Waits.Filter filter) {
-        Map<Instant, List<String>> groups = new TreeMap<>();
-        for (Expectation expectation : expectations.values()) {
-            Instant createdBy = filter.olderThan() == null ? now.plus(CLOCK_SKEW) : now.minus(filter.olderThan());
-            Duration within = expectation.within();
-            if (filter.overdue() && within != null && now.minus(within).isBefore(createdBy)) {
-                createdBy = now.minus(within);
-            }
-            if (matches(expectation, filter)
-                    && !expectation.point().group().oldest().isAfter(createdBy)) {
-                groups.computeIfAbsent(createdBy, time -> new ArrayList<>()).add(expectation.id());
-            }
-        }
-        return groups.entrySet().stream()
-                .map(entry -> new Cutoff(entry.getValue(), entry.getKey()))
+    /** Counts the waits by process, activity and event, largest group first. The names are the latest version's. */
+    private List<Waits.Group> byActivity() {
+        Map<List<String>, List<Expectation>> versions = listed().collect(Collectors.groupingBy(
+                group -> List.of(group.point().process(), group.point().activity(), group.event()),
+                LinkedHashMap::new,
+                Collectors.toList()));
+        return versions.values().stream()
+                .map(this::sum)
+                .sorted(Comparator.comparingLong(Waits.Group::waits).reversed())
                 .toList();
     }
 
-    /** Optional waits are left out unless they have a time limit, or the query is for particular instances. */
-    private boolean matches(Expectation expectation, Waits.Filter filter) {
-        WaitPoint point = expectation.point();
-        if (expectation.within() == null && (filter.overdue() || (point.isOptional() && instances == null))) {
-            return false;
-        }
-        return (filter.process() == null || filter.process().equals(point.process()))
-                && (filter.activity() == null || filter.activity().equals(point.activity()))
-                && (filter.event() == null || filter.event().equals(expectation.event()));
+    private Waits.Group sum(List<Expectation> versions) {
+        Expectation latest = Collections.max(
+                versions, Comparator.comparingInt(group -> group.point().version()));
+        WaitPoint point = latest.point();
+        return new Waits.Group(
+                point.process(),
+                point.processName(),
+                point.activity(),
+                point.activityName(),
+                latest.event(),
+                versions.stream().mapToLong(this::count).sum(),
+                versions.stream().mapToLong(this::countOverdue).sum());
     }
 
-    /** Counts the selected waits by a property of their groups, in one statement. */
-    private <K> Map<K, WaitCount> count(List<Cutoff> cutoffs, Function<Expectation, K> property) {
-        if (cutoffs.isEmpty()) {
-            return Map.of();
-        }
-        Map<K, List<String>> buckets = cutoffs.stream()
-                .flatMap(cutoff -> cutoff.groups().stream())
-                .collect(Collectors.groupingBy(
-                        group -> property.apply(expectation(group)), LinkedHashMap::new, Collectors.toList()));
-        List<K> keys = new ArrayList<>(buckets.keySet());
-        Map<K, WaitCount> counts = new LinkedHashMap<>();
-        mapper.waitCounts(cutoffs, instances, new ArrayList<>(buckets.values()), cutoffs(Waits.Filter.OVERDUE)).stream()
-                .sorted(Comparator.comparing(WaitCount::bucket))
-                .forEach(count -> counts.put(keys.get(count.bucket()), count));
+    /** Counts the instances by channel. */
+    Map<String, Long> instancesByChannel() {
+        Map<String, Long> counts = new TreeMap<>();
+        matching().stream()
+                .collect(Collectors.groupingBy(Expectation::channel))
+                .forEach((channel, some) ->
+                        counts.put(channel, countInstances(some).instances()));
         return counts;
+    }
+
+    /** Returns the most recent waits, oldest first. */
+    List<WaitRow> newest(int limit) {
+        return newest(cutoffs(matching()), limit);
+    }
+
+    List<WaitRow> newest(List<Cutoff> cutoffs, int limit) {
+        return cutoffs.isEmpty() ? List.of() : known(mapper.waits(cutoffs, instances, null, hasCases(), true, limit));
+    }
+
+    private List<WaitRow> known(List<WaitRow> rows) {
+        return rows.stream().filter(row -> groups.has(row.group())).toList();
+    }
+
+    /** Returns all groups of subscriptions that a channel can serve, whatever the filter. */
+    Collection<Expectation> expectations() {
+        return groups.all();
+    }
+
+    /** Selects the subscriptions of some groups, as far as they are old enough for the filter. */
+    List<Cutoff> cutoffs(List<Expectation> some) {
+        return cutoffs(some, this::createdBy);
+    }
+
+    private List<Cutoff> cutoffs(List<Expectation> some, Function<Expectation, Instant> createdBy) {
+        return some.stream()
+                .collect(Collectors.groupingBy(createdBy, TreeMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(sameTime -> groups.cutoff(sameTime.getValue(), sameTime.getKey()))
+                .toList();
+    }
+
+    /**
+     * Returns the groups with waits of the filter's age and status. Optional waits are left out unless they have a time
+     * limit, or the query is for particular instances.
+     */
+    private Stream<Expectation> listed() {
+        return groups.all().stream()
+                .filter(group -> group.within() != null
+                        || (!filter.overdue()
+                                && (instances != null || !group.point().isOptional())))
+                .filter(group -> count(group) > 0);
+    }
+
+    private List<Expectation> matching() {
+        return listed().filter(group -> filter.process() == null
+                        || filter.process().equals(group.point().process()))
+                .filter(group -> filter.activity() == null
+                        || filter.activity().equals(group.point().activity()))
+                .filter(group -> filter.event() == null || filter.event().equals(group.event()))
+                .toList();
+    }
+
+    /** Returns the time by which a group's subscription must have been created to match the filter. */
+    private Instant createdBy(Expectation group) {
+        return filter.overdue() ? overdueIfCreatedBy(group) : oldEnoughIfCreatedBy();
+    }
+
+    private Instant oldEnoughIfCreatedBy() {
+        return filter.olderThan() == null ? now.plus(CLOCK_SKEW) : now.minus(filter.olderThan());
+    }
+
+    private Instant overdueIfCreatedBy(Expectation group) {
+        return Comparators.min(now.minus(Objects.requireNonNull(group.within())), oldEnoughIfCreatedBy());
+    }
+
+    private long count(Expectation group) {
+        return groups.count(group, createdBy(group));
+    }
+
+    private long countOverdue(Expectation group) {
+        return group.within() == null ? 0 : groups.count(group, overdueIfCreatedBy(group));
+    }
+
+    private InstanceCount countInstances(List<Expectation> some) {
+        List<Expectation> overdue =
+                some.stream().filter(group -> countOverdue(group) > 0).toList();
+        return mapper.countInstances(cutoffs(some), instances, cutoffs(overdue, this::overdueIfCreatedBy));
     }
 
     /**
@@ -220,11 +226,12 @@ final class WaitQuery {
      *
      * @param keysByHash correlation keys that the caller already knows
      */
-    List<WaitingInstance> describe(List<WaitRow> rows, Map<String, String> keysByHash) {
-        Map<String, String> keys = new SubscriptionKeys(mapper, row -> expectation(row.group())).of(rows);
+    List<WaitingInstance> describe(List<WaitRow> found, Map<String, String> keysByHash) {
+        List<WaitRow> rows = known(found);
+        Map<String, String> keys = new SubscriptionKeys(mapper, row -> groups.get(row.group())).of(rows);
         List<WaitingInstance> described = new ArrayList<>();
         for (WaitRow row : rows) {
-            Expectation expected = expectation(row.group());
+            Expectation expected = groups.get(row.group());
             Instant by = expected.within() == null ? null : row.since().plus(expected.within());
             String known = row.configuration() == null ? null : keysByHash.get(row.configuration());
             described.add(new WaitingInstance(
@@ -243,10 +250,6 @@ final class WaitQuery {
                     expected.point().activityName()));
         }
         return described;
-    }
-
-    private Expectation expectation(String group) {
-        return Objects.requireNonNull(expectations.get(group));
     }
 
     private static String cursor(WaitRow last) {

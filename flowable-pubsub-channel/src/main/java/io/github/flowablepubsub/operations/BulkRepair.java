@@ -67,8 +67,7 @@ final class BulkRepair {
         }
         MessageQueries queries = new MessageQueries(transactions);
         boolean newestFirst = kind == Kind.DISCARD;
-        List<InboxMessage> newest =
-                queries.page(filter, Long.MAX_VALUE, true, 1).messages();
+        List<InboxMessage> newest = queries.newest(filter, Long.MAX_VALUE, 1).messages();
         long last = newest.isEmpty() ? 0 : newest.get(0).id();
         int left = max;
         Long cursor = from;

@@ -13,11 +13,13 @@ public interface InstanceQueries {
 
     Waits waiting(Waits.Filter filter, @Nullable String after, int limit);
 
-    List<Waits.Group> waitGroups(Waits.Filter filter);
-
     List<WaitingInstance> similar(long row);
 
     Sends sends(int limit);
+
+    /** Finds an instance's business key or correlation key, within the caller's transaction; null if it has neither. */
+    @Nullable
+    String keyOf(InboxSession session, String instance);
 
     /** Finds the unsent event of a job, within the caller's transaction; null if the job is no such send. */
     Sends.@Nullable Send unsent(InboxSession session, String job);

@@ -67,9 +67,7 @@ final class JobRetry {
         }
         ChannelId channel = new ChannelId(Keys.column(send.channel()), send.tenant());
         action.audit(
-                session,
-                ActionMapper.Subject.of(channel, send.instance()),
-                "event " + send.event() + " was " + send.state());
+                session, subject(session, channel, send.instance()), "event " + send.event() + " was " + send.state());
         AfterCommit.run(() -> log.info(
                 "Send retried by {} (channel {}, instance {}, job {})",
                 Texts.printable(action.actor()),
@@ -87,7 +85,7 @@ final class JobRetry {
         String activity = failed.activityName() == null ? failed.activity() : failed.activityName();
         action.audit(
                 session,
-                ActionMapper.Subject.of(NO_CHANNEL, failed.instance()),
+                subject(session, NO_CHANNEL, failed.instance()),
                 Objects.requireNonNullElse(activity, failed.job())
                         + (failed.state() == FailedJob.State.FAILING ? " was failing" : " was dead-lettered"));
         AfterCommit.run(() -> log.info(
@@ -96,6 +94,10 @@ final class JobRetry {
                 failed.instance(),
                 failed.job()));
         return true;
+    }
+
+    private ActionMapper.Subject subject(InboxSession session, ChannelId channel, String instance) {
+        return new ActionMapper.Subject(channel, null, null, instances.keyOf(session, instance), instance);
     }
 
     /** Returns the job as it was before; null unless it is a failing or dead-lettered job of this instance. */

@@ -18,10 +18,20 @@ record MessageQueries(InboxTransactions transactions) {
     private static final Comparator<InboxCount> LARGEST_FIRST =
             Comparator.comparing(InboxCount::messages).reversed();
 
+    /** Returns one of many pages that are read in a row. */
     InboxPage page(InboxFilter filter, long after, boolean newest, int limit) {
+        return page(filter, after, newest, false, limit);
+    }
+
+    /** Returns a page for a person, newest first. */
+    InboxPage newest(InboxFilter filter, long before, int limit) {
+        return page(filter, before, true, true, limit);
+    }
+
+    private InboxPage page(InboxFilter filter, long after, boolean newest, boolean sortWaiting, int limit) {
         // One extra row reveals whether there is another page.
         List<InboxMessage> found =
-                transactions.call(session -> session.operators().page(filter, after, newest, limit + 1));
+                transactions.call(session -> session.operators().page(filter, after, newest, sortWaiting, limit + 1));
         return found.size() <= limit
                 ? new InboxPage(found, null)
                 : new InboxPage(found.subList(0, limit), found.get(limit - 1).id());

@@ -110,7 +110,8 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public InboxPage find(InboxFilter filter, long after, int limit) {
-        return page(filter, after, false, limit);
+        checkLimit(limit);
+        return new MessageQueries(transactions).page(filter, after, false, limit);
     }
 
     /**
@@ -120,12 +121,8 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
     public InboxPage findNewest(InboxFilter filter, long before, int limit) {
-        return page(filter, before, true, limit);
-    }
-
-    private InboxPage page(InboxFilter filter, long after, boolean newest, int limit) {
         checkLimit(limit);
-        return new MessageQueries(transactions).page(filter, after, newest, limit);
+        return new MessageQueries(transactions).newest(filter, before, limit);
     }
 
     /**
@@ -435,11 +432,6 @@ public final class PubSubInboxService {
     public Waits waiting(Waits.Filter filter, @Nullable String after, int limit) {
         checkLimit(limit);
         return instances.waiting(filter, after, limit);
-    }
-
-    /** Counts the waiting instances that match the filter by process, activity and event, largest group first. */
-    public List<Waits.Group> waitGroups(Waits.Filter filter) {
-        return instances.waitGroups(filter);
     }
 
     /**

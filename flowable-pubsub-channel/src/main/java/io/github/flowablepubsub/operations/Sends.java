@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param channels every outbound channel, with its counts
  * @param unsent dead-lettered sends first, then failing and pending ones
+ * @param correlationKeys the correlation keys of the sending instances by instance id, where they are known
  */
-public record Sends(List<Channel> channels, List<Send> unsent) {
+public record Sends(List<Channel> channels, List<Send> unsent, Map<String, String> correlationKeys) {
+
+    /** Creates a result without correlation keys. */
+    public Sends(List<Channel> channels, List<Send> unsent) {
+        this(channels, unsent, Map.of());
+    }
 
     /** The state of the job that publishes an event. */
     public enum State {

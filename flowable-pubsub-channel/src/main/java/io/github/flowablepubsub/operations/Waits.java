@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param instances the longest-waiting instances up to the query's limit, oldest first
  * @param instanceCount the number of different instances
  * @param overdueCount the number of different instances that are overdue
+ * @param groups the waits by process, activity and event, largest group first. They ignore these three criteria of the
+ *     filter, so that they show what else it could select
  * @param next the cursor of the next page; null on the last page
  */
 public record Waits(
@@ -21,15 +23,17 @@ public record Waits(
         List<WaitingInstance> instances,
         long instanceCount,
         long overdueCount,
+        List<Group> groups,
         @Nullable String next) {
 
-    /** Creates a last page, whose instances are counted from the list. */
+    /** Creates a last page without groups, whose instances are counted from the list. */
     public Waits(Map<String, Long> byChannel, List<WaitingInstance> instances) {
         this(
                 byChannel,
                 instances,
                 count(instances),
                 count(instances.stream().filter(WaitingInstance::overdue).toList()),
+                List.of(),
                 null);
     }
 
@@ -77,12 +81,12 @@ public record Waits(
     }
 
     /**
-     * The instances that wait for one event at one activity, over all versions of a process. Cases are grouped by event
+     * The waits for one event at one activity, over all versions of a process. Cases are grouped by event
      * alone.
      *
      * @param process key of the process definition; empty for cases
      * @param activity id of the activity; empty for cases
-     * @param instances number of different instances
+     * @param waits number of waiting subscriptions
      * @param overdue number of those that are overdue
      */
     public record Group(
@@ -91,6 +95,6 @@ public record Waits(
             String activity,
             @Nullable String activityName,
             String event,
-            long instances,
+            long waits,
             long overdue) {}
 }

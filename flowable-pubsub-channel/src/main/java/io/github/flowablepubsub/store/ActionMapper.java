@@ -38,7 +38,7 @@ public interface ActionMapper {
     /** Returns a page of audit entries with ids below {@code before}, newest first. */
     List<AuditEntry> auditPage(long before, int limit);
 
-    /** Returns a page like {@link #auditPage}, without the entries whose detail matches the pattern. */
+    /** Returns a page like {@link #auditPage}, without the retries and discards whose detail matches the pattern. */
     List<AuditEntry> auditPageWithout(String pattern, long before, int limit);
 
     /** Returns a page of the entry {@code first} and the later ones whose detail matches the pattern, newest first. */

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public interface InstanceMapper {
 
     /**
-     * All subscriptions of one event at one activity of one definition.
+     * The subscriptions of one event at one activity of one definition, or a part of them by age.
      *
      * @param id identifies the group in other statements
      */
@@ -30,31 +31,30 @@ public interface InstanceMapper {
             Long subscriptions,
             Instant oldest) {}
 
-    /** Selects the subscriptions of some groups that were created up to a point in time. */
-    record Cutoff(List<String> groups, Instant createdBy) {}
-
-    /** Groups the waiting subscriptions of some instances, or of all if {@code instances} is null. */
-    List<WaitGroup> waitGroups(@Nullable Collection<String> instances);
-
     /**
-     * The counts of one bucket of groups.
+     * Selects the subscriptions of some groups that were created up to a point in time.
      *
-     * @param bucket index of the bucket
-     * @param overdue number of overdue instances
+     * @param activities ids of the groups' activities; empty for a case
+     * @param groups ids of the groups; null if the event types and activities already select exactly them, which is
+     *     much cheaper to compare
      */
-    record WaitCount(Integer bucket, Long subscriptions, Long instances, Long overdue) {}
+    record Cutoff(Set<String> eventTypes, Set<String> activities, @Nullable List<String> groups, Instant createdBy) {}
 
     /**
-     * Counts the selected subscriptions and their instances.
+     * Groups the waiting subscriptions of some instances, or of all if {@code instances} is null.
      *
-     * @param buckets the ids of the groups that are counted together; each selected group is in one bucket
+     * @param times split each group into parts: those created by such a time, and those created after it
+     */
+    List<WaitGroup> waitGroups(@Nullable Collection<String> instances, Collection<Instant> times);
+
+    record InstanceCount(Long instances, Long overdue) {}
+
+    /**
+     * Counts the instances of the selected subscriptions.
+     *
      * @param overdue selects the overdue subscriptions
      */
-    List<WaitCount> waitCounts(
-            List<Cutoff> cutoffs,
-            @Nullable Collection<String> instances,
-            List<List<String>> buckets,
-            List<Cutoff> overdue);
+    InstanceCount countInstances(List<Cutoff> cutoffs, @Nullable Collection<String> instances, List<Cutoff> overdue);
 
     /**
      * One waiting subscription.

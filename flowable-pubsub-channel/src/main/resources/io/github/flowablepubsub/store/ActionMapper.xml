@@ -20,18 +20,21 @@
         <include refid="entries"/> where ID_ &lt; #{before} order by ID_ desc limit #{limit}
     </select>
 
+    <!-- The detail of other actions can begin with a name from a model. -->
+    <sql id="inBulk">(ACTION_ in ('RETRY', 'DISCARD') and coalesce(DETAIL_, '') like #{pattern})</sql>
+
     <select id="auditPageWithout" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
-        <include refid="entries"/> where ID_ &lt; #{before} and coalesce(DETAIL_, '') not like #{pattern} order by ID_ desc limit #{limit}
+        <include refid="entries"/> where ID_ &lt; #{before} and not <include refid="inBulk"/> order by ID_ desc limit #{limit}
     </select>
 
     <select id="auditPageOf" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
-        <include refid="entries"/> where ID_ >= #{first} and ID_ &lt; #{before} and (ID_ = #{first} or DETAIL_ like #{pattern})
+        <include refid="entries"/> where ID_ >= #{first} and ID_ &lt; #{before} and (ID_ = #{first} or <include refid="inBulk"/>)
         order by ID_ desc limit #{limit}
     </select>
 
     <select id="auditDetails" resultType="io.github.flowablepubsub.store.ActionMapper$DetailCount" flushCache="true">
         select DETAIL_, CHANNEL_KEY_, count(*) ENTRIES_ from ${prefix}FLW_PUBSUB_AUDIT
-        where ID_ > #{after} and DETAIL_ like #{pattern} group by DETAIL_, CHANNEL_KEY_
+        where ID_ > #{after} and <include refid="inBulk"/> group by DETAIL_, CHANNEL_KEY_
     </select>
 
     <select id="auditBy" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">

@@ -7,6 +7,12 @@
             coalesce(TENANT_ID_, ''))
     </sql>
 
+    <!-- PostgreSQL's concat() takes twice as long. -->
+    <sql id="waitGroup" databaseId="postgres">
+        (coalesce(PROC_DEF_ID_, '') || '|' || coalesce(ACTIVITY_ID_, '') || '|' || EVENT_TYPE_ || '|' || coalesce(EVENT_NAME_, '') || '|'
+            || coalesce(TENANT_ID_, ''))
+    </sql>
+
     <sql id="subscriptions">
         from ${prefix}ACT_RU_EVENT_SUBSCR
         where EVENT_TYPE_ not in ('signal', 'compensate', 'variable') and (EXECUTION_ID_ is not null or SUB_SCOPE_ID_ is not null)
@@ -18,8 +24,12 @@
 
     <sql id="withinCutoffs">
         <foreach collection="${cutoffs}" item="c" open="(" separator=" or " close=")">
-            (CREATED_ &lt;= #{c.createdBy} and <include refid="waitGroup"/>
-                in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>)
+            (CREATED_ &lt;= #{c.createdBy}
+                and EVENT_TYPE_ in <foreach collection="c.eventTypes" item="v" open="(" separator="," close=")">#{v}</foreach>
+                and coalesce(ACTIVITY_ID_, '') in <foreach collection="c.activities" item="v" open="(" separator="," close=")">#{v}</foreach>
+                <if test="c.groups != null">
+                    and <include refid="waitGroup"/> in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>
+                </if>)
         </foreach>
     </sql>
 
@@ -32,28 +42,19 @@
             select EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '') TENANT_ID_,
                 count(*) SUBSCRIPTIONS_, min(CREATED_) OLDEST_
             <include refid="subscriptions"/>
-            group by EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '')) g
+            group by EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '')
+                <foreach collection="times" item="v">, (CREATED_ &lt;= #{v})</foreach>) g
     </select>
 
-    <!-- Groups twice, because PostgreSQL sorts all rows for a count(distinct). -->
-    <select id="waitCounts" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitCount" flushCache="true">
-        select BUCKET_, sum(WAITS_) SUBSCRIPTIONS_, count(*) INSTANCES_, sum(LATE_) OVERDUE_ from (
-            select BUCKET_, count(*) WAITS_, max(LATE_) LATE_ from (
-                select coalesce(PROC_INST_ID_, SCOPE_ID_) INSTANCE_,
-                    <if test="buckets.size() == 1">0</if>
-                    <if test="buckets.size() > 1">
-                        case <include refid="waitGroup"/>
-                        <foreach collection="buckets" item="bucket" index="n">
-                            <foreach collection="bucket" item="v"> when #{v} then ${n} </foreach>
-                        </foreach> end
-                    </if> BUCKET_,
-                    <if test="overdue.size() == 0">0</if>
-                    <if test="overdue.size() > 0">
-                        case when <include refid="withinCutoffs"><property name="cutoffs" value="overdue"/></include> then 1 else 0 end
-                    </if> LATE_
-                <include refid="selected"/>) s
-            group by BUCKET_, INSTANCE_) i
-        group by BUCKET_
+    <!-- PostgreSQL sorts the ids to group them, which is twice as fast in binary order. -->
+    <select id="countInstances" resultType="io.github.flowablepubsub.store.InstanceMapper$InstanceCount" flushCache="true">
+        select count(*) INSTANCES_, coalesce(sum(LATE_), 0) OVERDUE_ from (
+            select <if test="overdue.size() == 0">0</if>
+                <if test="overdue.size() > 0">
+                    max(case when <include refid="withinCutoffs"><property name="cutoffs" value="overdue"/></include> then 1 else 0 end)
+                </if> LATE_
+            <include refid="selected"/>
+            group by coalesce(PROC_INST_ID_, SCOPE_ID_) <if test="_databaseId == 'postgres'">collate "C"</if>) i
     </select>
 
     <!-- The columns of a WaitRow, from the subscriptions "s" and the tables of "waitJoins". -->

@@ -58,15 +58,20 @@
         <if test="filter.errorText != null">and lower(i.LAST_ERROR_) like #{filter.errorPattern} escape '!'</if>
     </sql>
 
+    <!--
+        No index of PostgreSQL has all waiting rows in id order. If there are many, it walks the primary key, through
+        every finished row that is newer. With "sortWaiting" it sorts the waiting rows instead.
+    -->
     <select id="page" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="filter.states" item="s" index="n" separator=" union all ">
         select <include refid="pubsub.utcHint"/> * from (
+            <bind name="sorted" value="sortWaiting == true and _databaseId == 'postgres' and s.name() == 'WAITING'"/>
             select <include refid="inboxMessage"/> <include refid="inState"/>
             <if test="newest">and i.ID_ &lt; #{after}</if><if test="!newest">and i.ID_ > #{after}</if>
-            <if test="s.name() == 'OPEN'"><include refid="partialIndex"/></if>
+            <if test="sorted or s.name() == 'OPEN'"><include refid="partialIndex"/></if>
             <include refid="criteria"/>
-            order by i.STATE_ <if test="newest">desc</if>, i.ID_ <if test="newest">desc</if> limit #{limit}) p_${n}
+            order by i.STATE_ <if test="newest">desc</if>, i.ID_ <if test="sorted">+ 0</if> <if test="newest">desc</if> limit #{limit}) p_${n}
         </foreach>
         order by 1 <if test="newest">desc</if> limit #{limit}
     </select>

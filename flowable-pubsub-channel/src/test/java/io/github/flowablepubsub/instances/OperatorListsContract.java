@@ -130,6 +130,10 @@ interface OperatorListsContract {
         lab().node.deployProcess(fork("paged", "paged").replace("Right side", "Renamed"));
         start("paged", "paged-3");
 
+        // Another process with the same activities and event must not be counted.
+        lab().node.deployProcess(fork("paged-too", "paged"));
+        start("paged-too", "paged-4");
+
         List<WaitingInstance> all = new ArrayList<>();
         String after = null;
         do {
@@ -147,7 +151,8 @@ interface OperatorListsContract {
                     .extracting(WaitingInstance::correlationKey, WaitingInstance::activityName)
                     .containsExactlyInAnyOrder(tuple("paged-1", "Right side"), tuple("paged-2", "Right side"));
         }
-        assertThat(service().waitGroups(ofProcess("paged")))
+        assertThat(service().waiting(ofProcess("paged-too"), null, 1).groups())
+                .filteredOn(group -> group.process().equals("paged"))
                 .containsExactlyInAnyOrder(
                         new Waits.Group("paged", null, "left", null, "paged", 3, 2),
                         new Waits.Group("paged", null, "right", "Renamed", "paged", 3, 2));

@@ -346,8 +346,10 @@ abstract class OrdersContract implements OperatorListsContract {
         """));
         lab.startOrder("ask", "s-1");
         soon().until(() -> inbox.sends(10).channels().equals(List.of(new Sends.Channel("out", 0, 1, 0))));
+        assertThat(inbox.sends(10).correlationKeys()).containsValue("s-1");
         assertThat(inbox.retrySend(inbox.sends(10).unsent().get(0).job(), "erika", null))
                 .isTrue();
+        assertThat(inbox.audit(Long.MAX_VALUE, 1).get(0).correlationKey()).isEqualTo("s-1");
         soon().until(() ->
                 lab.node.pubsub.instanceStatus().outbound().equals(List.of(new Sends.Channel("out", 0, 0, 1))));
         Sends.Send send = inbox.search("s-1").unsent().get(0);

@@ -174,6 +174,9 @@ class ConsoleTest {
         browser.type(By.name("why"), "kaputt");
         browser.click(By.cssSelector("dialog button.main"));
         browser.textWith("300 messages were discarded");
+        assertThat(inbox().auditOperations(Long.MAX_VALUE, 1).get(0).entries())
+                .as("its two requests are one line of the audit trail")
+                .isEqualTo(300);
         assertThat(inbox().find(unreadable, 0, 1000).messages()).singleElement().satisfies(left -> assertThat(
                         inbox().content(left.id()).orElseThrow().text())
                 .isEqualTo("kommt danach"));

@@ -76,6 +76,27 @@ class OperatorTasksTest {
             </definitions>
             """;
 
+    private static final String CARRIER =
+            """
+            {"key": "carrier", "channelType": "outbound", "type": "pubsub", "topic": "carrier"}
+            """;
+
+    private static final String BOOKING =
+            """
+            <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:flowable="http://flowable.org/bpmn" targetNamespace="shop">
+              <process id="booking">
+                <startEvent id="start"/>
+                <sequenceFlow sourceRef="start" targetRef="book"/>
+                <serviceTask id="book" flowable:type="send-event"><extensionElements>
+                  <flowable:eventType>orderChanged</flowable:eventType>
+                  <flowable:channelKey>carrier</flowable:channelKey>
+                  <flowable:eventInParameter source="${orderId}" target="orderId"/>
+                  <flowable:failedJobRetryTimeCycle>R1/PT1S</flowable:failedJobRetryTimeCycle>
+                </extensionElements></serviceTask>
+              </process>
+            </definitions>
+            """;
+
     private ConfigurableApplicationContext app;
     private PubSubInboxService inbox;
     private JdbcTemplate database;
@@ -245,14 +266,14 @@ class OperatorTasksTest {
     void waitingInstancesAreGroupedPagedAndFiltered_withTheFilterInTheAddress() throws IOException {
         open("#/waiting");
         assertThat(sees("30 waiting instances, 3 overdue.*SO-1001"))
-                .contains("29 instances Sales order Await payment paymentReceived 3 overdue")
+                .contains("29 waits Sales order Await payment paymentReceived 3 overdue")
                 .doesNotContain("SO-1030");
         isAccessible("waiting");
         browser.picture("console-waiting", 620);
         browser.click(By.linkText("Next page"));
         assertThat(sees("SO-1030.*First page")).doesNotContain("SO-1001", "Next page");
         browser.click(By.linkText("First page"));
-        browser.click(By.linkText("29 instances"));
+        browser.click(By.linkText("29 waits"));
         assertThat(sees("29 waiting instances, 3 overdue.*Longest-waiting.*SO-1029")
                         .split("Longest-waiting", -1)[1])
                 .doesNotContain("parcelPacked");
@@ -278,7 +299,7 @@ class OperatorTasksTest {
         press("Edit to SO-1005");
         press("Preview");
         sees("Matches SO-1005 at");
-        isAccessible("edit");
+        browser.wholePictures("edit");
         confirm("letter O for a zero");
         browser.textWith("The message was edited and retried");
         soon().until(() -> message(row).state() == MessageState.DONE);
@@ -311,7 +332,7 @@ class OperatorTasksTest {
         assertThat(message(unreadable).error()).contains("‖");
         open("#/" + unreadable);
         sees("Last error.*type");
-        isAccessible("unreadable");
+        browser.wholePictures("unreadable");
         inbox.discardAll(InboxFilter.PARKED.withChannel("orders"), 0, 10, "erika", "cleanup");
     }
 
@@ -410,6 +431,26 @@ class OperatorTasksTest {
         open("");
         browser.type(By.name("q"), "so-1010\n");
         browser.textWith("Waiting now.*paymentReceived");
+    }
+
+    @Test
+    @Order(9)
+    void aFailedSendIsNamedByItsOrder_onTheOverviewAndInTheAuditTrail() throws IOException {
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("carrier.channel", CARRIER)
+                .addString("booking.bpmn20.xml", BOOKING)
+                .deploy();
+        app.getBean(RuntimeService.class).startProcessInstanceByKey("booking", Map.of("orderId", "SO-3001"));
+        soon().until(() -> inbox.sends(1).channels().stream().anyMatch(channel -> channel.deadLettered() == 1));
+        open("");
+        browser.textWith("Dead-lettered orderChanged to carrier for SO-3001");
+        app.getBean(PubSubServer.class).createTopic("carrier");
+        press("Retry send");
+        confirm("topic created");
+        browser.textWith("The send was retried");
+        open("#/audit");
+        sees("retried the send: topic created \\(event orderChanged was dead-lettered\\) SO-3001");
     }
 
     @Test

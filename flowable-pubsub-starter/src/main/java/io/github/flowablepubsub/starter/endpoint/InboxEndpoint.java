@@ -48,7 +48,6 @@ public class InboxEndpoint {
     private final BulkResource bulk;
     private final ChannelResource channels;
     private final InstanceResource orders;
-    private final WaitResource waits;
     private final AuditResource audit;
     private final SessionResource session;
 
@@ -68,7 +67,6 @@ public class InboxEndpoint {
         this.bulk = new BulkResource(service, new DiscardCursors());
         this.channels = new ChannelResource(service, plugin);
         this.orders = new InstanceResource(service, showPayload);
-        this.waits = new WaitResource(service);
         this.audit = new AuditResource(service);
         this.session = new SessionResource(access, showPayload);
     }
@@ -184,7 +182,7 @@ public class InboxEndpoint {
         int most = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
         InboxFilter filter = parameters.filter(
                 state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
-        var waitFilter = new Waits.Filter(process, activity, event, olderThan, view.startsWith("overdue"));
+        var waitFilter = new Waits.Filter(process, activity, event, olderThan, view.equals("overdue"));
         String route = resource + "/" + view;
         return Responses.ok(
                 switch (route) {
@@ -192,9 +190,8 @@ public class InboxEndpoint {
                     case "messages/timeline" -> orders.shown(service.timeline(InboxParameters.id(given(q))));
                     case "messages/counts" -> new InboxViews.Counts(service.count(filter), InboxGroups.LIMIT);
                     case "messages/selection" -> service.select(filter, Boolean.TRUE.equals(newest));
-                    case "messages/similar" -> waits.similar(InboxParameters.id(given(q)));
+                    case "messages/similar" -> messages.similar(InboxParameters.id(given(q)));
                     case "instances/waiting", "instances/overdue" -> service.waiting(waitFilter, after, most);
-                    case "instances/waiting-groups", "instances/overdue-groups" -> waits.groups(waitFilter);
                     case "instances/diagram" -> orders.diagram(given(q));
                     case "instances/progress" -> orders.progress(given(q));
                     case "sends/unsent" -> service.sends(most);
@@ -211,8 +208,6 @@ public class InboxEndpoint {
                                         "messages/similar",
                                         "instances/waiting",
                                         "instances/overdue",
-                                        "instances/waiting-groups",
-                                        "instances/overdue-groups",
                                         "instances/diagram",
                                         "instances/progress",
                                         "sends/unsent",

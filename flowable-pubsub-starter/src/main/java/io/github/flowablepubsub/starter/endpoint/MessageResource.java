@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Serves the endpoint's routes for single messages: their details, and edits. */
+/** Serves the endpoint's routes for single messages: their details, suggestions and edits. */
 record MessageResource(PubSubInboxService service, InboxViews views) {
 
     record Details(
@@ -46,6 +47,8 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             return new Candidate(each.execution(), each.instance(), each.businessKey(), each.activity(), each.since());
         }
     }
+
+    record Similar(List<WaitingInstance> instances) {}
 
     record Content(String attributes, String payload, boolean payloadIsBase64) {
         static Content of(InboxContent content) {
@@ -112,6 +115,10 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         ErrorText error = ErrorText.parse(message.reason(), message.error());
         boolean hidden = !views.showPayload() && !error.details().isEmpty();
         return new LastError(error.summary(), hidden ? null : InboxViews.text(error.details()), hidden);
+    }
+
+    Similar similar(long id) {
+        return new Similar(service.similar(id));
     }
 
     WebEndpointResponse<Object> preview(long id, Edit edit) {

@@ -5,7 +5,7 @@ import { showDay } from "./chart.js";
 import { showFindings } from "./findings.js";
 import { showGroups } from "./groups.js";
 import { loadNewest } from "./list.js";
-import { byId, count, el, fill, section } from "./page.js";
+import { byId, count, el, fill, orderLink, section } from "./page.js";
 import { showOutbound, showUnsent } from "./sends.js";
 import { showOverdue } from "./waiting.js";
 
@@ -24,7 +24,7 @@ export function overviewView(view) {
       fill(verdict, Promise.all([counts, waits, sends, found]), (all) => showVerdict(...all)),
       fill(findings, found, showFindings),
       fill(overdue, waits, showOverdue),
-      fill(unsent, sends, (response) => showUnsent(response.unsent)),
+      fill(unsent, sends, showSends),
       fill(groups, counts, showGroups),
       fill(inbound, node, showChannels),
       fill(outbound, sends, showOutbound),
@@ -34,6 +34,11 @@ export function overviewView(view) {
   };
   refresh(view, load);
   return load().then(() => fill(chart, get("/day"), showDay));
+}
+
+/** @param {Sends} sends */
+function showSends({ unsent, correlationKeys }) {
+  return showUnsent(unsent, ({ instance, businessKey = correlationKeys[instance] }) => ["for ", orderLink(instance, businessKey)]);
 }
 
 /**

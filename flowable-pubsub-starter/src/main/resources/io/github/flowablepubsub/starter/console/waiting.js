@@ -61,14 +61,12 @@ export function waitingView(view, parameters) {
   const { status, ...criteria } = filter;
   const route = status === "overdue" ? "/instances/overdue" : "/instances/waiting";
   const page = get(route + query({ ...criteria, after: parameters.after, limit: PAGE }));
-  // The groups ignore process, activity and event, so that they also supply the choices for those.
-  const grouped = get(route + "-groups" + query({ olderThan: filter.olderThan }));
-  return fill(view, Promise.all([page, grouped]), (/** @type {[Waits, {groups: WaitGroup[]}]} */ [waits, { groups }]) => [
+  return fill(view, page, (/** @type {Waits} */ waits) => [
     el("h2", {}, status === "overdue" ? count(waits.instanceCount, "overdue instance") : `${count(waits.instanceCount, "waiting instance")}, ${count(waits.overdueCount)} overdue`),
-    showFilter(PATH, filter, choices(groups), {}),
+    showFilter(PATH, filter, choices(waits.groups), {}),
     waits.instances.length === 0
       ? el("p", {}, "No instance matches.")
-      : [!parameters.after && showGroups(groups, filter), el("h3", {}, "Longest-waiting first"), showWaits("Waiting instances", waits.instances)],
+      : [!parameters.after && showGroups(waits.groups, filter), el("h3", {}, "Longest-waiting first"), showWaits("Waiting instances", waits.instances)],
     showPages(PATH, filter, { after: parameters.after, next: waits.next }, ["First page", "Next page"]),
   ]);
 }
@@ -109,15 +107,15 @@ function choices(groups) {
 function showGroups(groups, filter) {
   const matching = groups.filter((group) => /** @type {const} */ (["process", "activity", "event"]).every((name) => [undefined, group[name]].includes(filter[name])));
   const rows = matching.map((group) => {
-    const { process, activity, event, instances, overdue } = group;
+    const { process, activity, event, waits, overdue } = group;
     const only = { ...filter, process, activity, event };
     return [
-      el("a", { href: address(PATH, only) }, count(instances, "instance")),
+      el("a", { href: address(PATH, only) }, count(waits, "wait")),
       processOf(group),
       activityOf(group),
       event,
       overdue > 0 ? el("a", { href: address(PATH, { ...only, status: "overdue" }), class: "trouble" }, `${count(overdue)} overdue`) : "None overdue",
     ];
   });
-  return [el("h3", {}, "By activity"), table("By activity", ["Waiting", "Process", "Activity", "Waits for", "Status"], rows)];
+  return [el("h3", {}, "By activity"), table("By activity", ["Waits", "Process", "Activity", "Event", "Status"], rows)];
 }

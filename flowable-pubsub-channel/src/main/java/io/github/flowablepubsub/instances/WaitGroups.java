@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.Cutoff;
+import io.github.flowablepubsub.store.InstanceMapper.WaitGroup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiting subscriptions by activity and age, from one statement. Models and policies are thus consulted once per
+ * activity, not per instance.
+ */
+final class WaitGroups {
+
+    /** How many of a channel's messages are read to find out which events it brings. */
+    private static final int RECENT_MESSAGES = 1000;
+
+    private final Map<String, List<WaitGroup>> partsByGroup;
+    private final Map<String, Expectation> expectations = new TreeMap<>();
+
+    /**
+     * Reads the groups of some instances, or of all if {@code instances} is null.
+     *
+     * @param age a further age at which {@link #count} must be exact, besides the channels' time limits
+     */
+    WaitGroups(
+            InboxSession session,
+            ChannelRegistry channels,
+            @Nullable Collection<String> instances,
+            Instant now,
+            @Nullable Duration age) {
+        List<Instant> times = Stream.concat(limits(channels), Stream.ofNullable(age))
+                .distinct()
+                .map(now::minus)
+                .toList();
+        partsByGroup =
+                session.instances().waitGroups(instances, times).stream().collect(Collectors.groupingBy(WaitGroup::id));
+        Map<ChannelId, Set<String>> recent = new HashMap<>();
+        Function<ChannelId, Set<String>> recentEvents = channel -> recent.computeIfAbsent(
+                channel, id -> Set.copyOf(session.operators().recentEvents(id, RECENT_MESSAGES)));
+        partsByGroup.forEach((id, parts) -> Expectation.find(channels.all(), WaitPoint.of(parts.get(0)), recentEvents)
+                .ifPresent(expectation -> expectations.put(id, expectation)));
+    }
+
+    /** Returns each {@code expectWithin} of the channels and their events. */
+    static Stream<Duration> limits(ChannelRegistry channels) {
+        return channels.all().stream()
+                .map(channel -> channel.config().policy())
+                .flatMap(policy -> Stream.concat(Stream.of(policy), policy.events().values().stream()))
+                .map(ChannelPolicy::expectWithin)
+                .filter(Objects::nonNull);
+    }
+
+    /** Returns the groups that a channel can serve. */
+    Collection<Expectation> all() {
+        return expectations.values();
+    }
+
+    /** Returns false for a group that no channel serves, or whose first subscription came after the statement. */
+    boolean has(String group) {
+        return expectations.containsKey(group);
+    }
+
+    Expectation get(String group) {
+        return Objects.requireNonNull(expectations.get(group));
+    }
+
+    /** Returns the number of a group's subscriptions that were created by the given time. */
+    long count(Expectation group, Instant createdBy) {
+        return partsByGroup.getOrDefault(group.id(), List.of()).stream()
+                .filter(part -> !part.oldest().isAfter(createdBy))
+                .mapToLong(WaitGroup::subscriptions)
+                .sum();
+    }
+
+    /** Selects the subscriptions of these groups that were created by the given time. */
+    Cutoff cutoff(List<Expectation> groups, Instant createdBy) {
+        Set<String> eventTypes =
+                groups.stream().map(group -> group.point().group().eventType()).collect(Collectors.toSet());
+        Set<String> activities =
+                groups.stream().map(group -> group.point().activity()).collect(Collectors.toSet());
+        long admitted = partsByGroup.values().stream()
+                .map(parts -> parts.get(0))
+                .filter(group -> eventTypes.contains(group.eventType())
+                        && activities.contains(Objects.requireNonNullElse(group.activity(), "")))
+                .count();
+        List<String> ids = groups.stream().map(Expectation::id).toList();
+        return new Cutoff(eventTypes, activities, admitted == ids.size() ? null : ids, createdBy);
+    }
+}
