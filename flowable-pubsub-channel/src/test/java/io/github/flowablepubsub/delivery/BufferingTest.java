@@ -84,7 +84,7 @@ public class BufferingTest {
         InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(1));
         assertThat(row.reason()).isEqualTo("NO_MATCH");
-        assertThat(row.error()).contains("PT1S");
+        assertThat(row.error()).contains("time to live of 1 second");
         String instance = lab.startOrder("auftrag-ausfuehrung", "11410");
         assertThat(lab.inbox.messageInState(id, "PARKED").attempts()).isEqualTo(row.attempts());
         assertThat(lab.tasks(instance)).as("parked means parked").isZero();

@@ -156,7 +156,7 @@ class DecisionTest {
         RowChange change = Decision.decide(NO_MATCH, facts(1, NOW, null), POLICY);
         assertThat(change.state()).isEqualTo(MessageState.PARKED);
         assertThat(change.reason()).isEqualTo(Reason.NO_MATCH);
-        assertThat(change.error()).contains("PT168H");
+        assertThat(change.error()).contains("7 days");
     }
 
     @Test
@@ -183,7 +183,7 @@ class DecisionTest {
         RowChange change = Decision.decide(NO_MATCH, over, policy);
         assertThat(change.state()).isEqualTo(MessageState.DISCARDED);
         assertThat(change.reason()).isEqualTo(Reason.NO_MATCH);
-        assertThat(change.error()).contains("PT168H");
+        assertThat(change.error()).contains("7 days");
         assertThat(Decision.decide(Outcome.noMatch("event e", null), over, policy)
                         .state())
                 .isEqualTo(MessageState.DISCARDED);

@@ -169,7 +169,7 @@ class FailuresTest {
         String id = lab.publish("ungeduldig", Models.completion("p3", 1));
         InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
         assertThat(row.reason()).isEqualTo("PROCESS_FAILED");
-        assertThat(row.error()).contains("nie und nimmer", "PT1S");
+        assertThat(row.error()).contains("nie und nimmer", "Given up after 1 second");
         assertThat(row.attempts()).as("retried for a second").isBetween(5, 40);
         assertThat(lab.tasks(instance)).isZero();
         assertThat(lab.node

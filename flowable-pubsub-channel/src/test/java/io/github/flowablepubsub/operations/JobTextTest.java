@@ -103,7 +103,7 @@ class JobTextTest {
                 .doesNotContain("geheim")
                 .contains("java.lang.IllegalStateException, caused by a.b.ParseException", "LAST_ERROR_ of row 4711");
         JobText shown = text("PROCESS_FAILED", QUOTING, "geheim", null, true);
-        assertThat(shown.message()).contains(QUOTING);
+        assertThat(shown.message()).contains(QUOTING.replace(Reason.MESSAGES, ": "));
         assertThat(text("NO_MATCH", "no subscription", null, null, false).record())
                 .contains("no subscription");
     }

@@ -108,7 +108,7 @@ class SubscriptionCheckTest {
     void theWindowMustBeAsLongAsTheRetention() {
         assertThat(warnings("fenster", "{\"deduplication\": {\"window\": \"P6D\"}}", SubscriptionOptions.DEFAULT))
                 .singleElement()
-                .satisfies(line -> assertThat(line).contains("PT168H", "policy.deduplication.window is PT144H"));
+                .satisfies(line -> assertThat(line).contains("7 days", "policy.deduplication.window is 6 days"));
     }
 
     /** What the test server does not have, too. */
