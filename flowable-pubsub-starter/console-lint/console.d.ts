@@ -33,7 +33,7 @@ type InboxSelection = { ids: number[]; counts: Count[]; complete: boolean };
 type BulkResult = { done: number; others: number; examples: { id: number }[]; operation?: number };
 type LastError = { summary: string; details?: string; detailsHidden: boolean };
 type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
-type Receiver = { instance?: string; businessKey?: string; activity?: string; since?: string };
+type Receiver = { instance?: string; businessKey?: string; activity?: string; activityName?: string; since?: string };
 type MessageDetails = Message & MessageContent & {
   diagnosis: { cause: string; nextStep: string; blockedBy?: number };
   candidates?: (Receiver & { receiver: string })[];

@@ -201,7 +201,17 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 execution(subscription),
                 subscription.getActivityId(),
                 instance == null ? null : businessKey(subscription, instance),
-                subscription.getCreated().toInstant());
+                subscription.getCreated().toInstant(),
+                activityName(subscription));
+    }
+
+    private static @Nullable String activityName(EventSubscription subscription) {
+        if (isCase(subscription) || subscription.getActivityId() == null) {
+            return null;
+        }
+        FlowElement element = ProcessDefinitionUtil.getProcess(subscription.getProcessDefinitionId())
+                .getFlowElement(subscription.getActivityId(), true);
+        return element == null || element.getName() == null || element.getName().isBlank() ? null : element.getName();
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param instance id of the process or case instance; null for a start event
  * @param execution id of the execution or plan item instance; null for a start event
  * @param since when it was created, by the engine's clock
+ * @param activityName the activity's name in the BPMN model; null if it has none
  */
 public record Subscription(
         String id,
@@ -23,9 +24,36 @@ public record Subscription(
         @Nullable String execution,
         @Nullable String activity,
         @Nullable String businessKey,
-        @Nullable Instant since) {
+        @Nullable Instant since,
+        @Nullable String activityName) {
 
     private static final int MAX_BUSINESS_KEY = 60;
+
+    /** Creates a subscription without an activity name. */
+    public Subscription(
+            String id,
+            String eventKey,
+            String configuration,
+            String definition,
+            @Nullable String tenantId,
+            @Nullable String instance,
+            @Nullable String execution,
+            @Nullable String activity,
+            @Nullable String businessKey,
+            @Nullable Instant since) {
+        this(
+                id,
+                eventKey,
+                configuration,
+                definition,
+                tenantId,
+                instance,
+                execution,
+                activity,
+                businessKey,
+                since,
+                null);
+    }
 
     /**
      * Returns one line that names the instance, execution and activity, so that an operator can choose between

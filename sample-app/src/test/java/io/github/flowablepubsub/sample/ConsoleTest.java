@@ -120,7 +120,7 @@ class ConsoleTest {
         assertThat(browser.textWith(
                         "Waiting receivers.*Deliver to this one.*Deliver to this one.*Warten auf.*Timeline"))
                 .contains(tokens)
-                .contains("wartenAufAbschluss", "Several tokens or instances wait");
+                .contains("at Warten auf Abschluss since", "Several tokens or instances wait");
         isAccessible();
         browser.picture("console-message", 1000);
 
@@ -319,7 +319,7 @@ class ConsoleTest {
                 .isEqualTo(true);
         browser.type(By.name("payload"), "}");
         browser.click(By.xpath("//button[text()='Preview']"));
-        browser.textWith("Matches A-4711 at wartenAufAbschluss");
+        browser.textWith("Matches A-4711 at Warten auf Abschluss");
         isAccessible();
         browser.picture("console-edit", 830);
         confirm("typo in the order number");
@@ -354,7 +354,7 @@ class ConsoleTest {
                 By.name("payload"),
                 Keys.chord(Keys.CONTROL, "a") + "{\"auftragId\": \"A-4712\", \"erledigtePositionen\": 5}");
         browser.click(By.xpath("//button[text()='Preview']"));
-        browser.textWith("Matches A-4712 at wartenAufAbschluss");
+        browser.textWith("Matches A-4712 at Warten auf Abschluss");
         confirm("typo in the order number");
         browser.textWith("The message was edited and retried");
         isInvoicedOnce("A-4712");

@@ -298,7 +298,7 @@ class OperatorTasksTest {
         browser.picture("console-similar", 430);
         press("Edit to SO-1005");
         press("Preview");
-        sees("Matches SO-1005 at");
+        sees("Matches SO-1005 at Await payment");
         browser.wholePictures("edit");
         confirm("letter O for a zero");
         browser.textWith("The message was edited and retried");

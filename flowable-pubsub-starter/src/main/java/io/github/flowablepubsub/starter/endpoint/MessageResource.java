@@ -42,9 +42,16 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             @Nullable String instance,
             @Nullable String businessKey,
             @Nullable String activity,
+            @Nullable String activityName,
             @Nullable Instant since) {
         static Candidate of(Subscription each) {
-            return new Candidate(each.execution(), each.instance(), each.businessKey(), each.activity(), each.since());
+            return new Candidate(
+                    each.execution(),
+                    each.instance(),
+                    each.businessKey(),
+                    each.activity(),
+                    each.activityName(),
+                    each.since());
         }
     }
 

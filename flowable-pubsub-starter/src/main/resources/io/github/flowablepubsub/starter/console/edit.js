@@ -53,8 +53,8 @@ function showEvent({ key, fields, receivers }, correlationKey) {
     el("p", {}, "Event ", el("b", {}, key)),
     el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value)))),
     receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
-    receivers.map(({ instance, businessKey = correlationKey ?? instance, activity, definition }) =>
-      el("p", {}, instance ? `Matches ${businessKey} at ${activity ?? definition}` : `Matches the start of ${definition}`),
+    receivers.map(({ instance, businessKey = correlationKey ?? instance, activity, activityName = activity, definition }) =>
+      el("p", {}, instance ? `Matches ${businessKey} at ${activityName ?? definition}` : `Matches the start of ${definition}`),
     ),
     receivers.length > 1 && el("p", { class: "quiet" }, "Unless the channel allows several receivers, the message will be parked as ambiguous."),
   ];

@@ -118,13 +118,13 @@ function act(action, { id, state, attempts, nextAttempt }, receiver) {
 
 /** @param {MessageDetails} message */
 function showCandidates(message) {
-  const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, since }) => {
+  const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
     const deliver = { click: () => act("deliver", message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
     return el(
       "li",
       {},
       session.mayWrite && el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
-      el("p", {}, instance && orderLink(instance, businessKey ?? message.correlationKey), activity && [" at ", el("b", {}, activity)], since && [" since ", time(since)]),
+      el("p", {}, instance && orderLink(instance, businessKey ?? message.correlationKey), activityName && [" at ", el("b", {}, activityName)], since && [" since ", time(since)]),
       el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
     );
   });
