@@ -119,7 +119,7 @@ record Detection(
             if (detection.fixedValue() != null) {
                 return detection.fixedValue();
             } else if (path != null) {
-                return body.text(Location.at(path));
+                return body.tenant(Location.at(path));
             }
         }
         InboundEventTenantDetector<Object> detector = pipeline.getInboundEventTenantDetector();

@@ -38,10 +38,16 @@ public abstract class Body {
         return false;
     }
 
-    /** Returns the event key or tenant at a location; null if there is no single value. */
+    /** Returns the event key at a location; null if there is no single value. */
     public @Nullable String text(Location location) {
         Value value = find(List.of(location)).get(location);
         return value == null ? null : value.text();
+    }
+
+    /** Returns the tenant at a location; null if there is none. As in Flowable, a JSON pointer only finds strings. */
+    public @Nullable String tenant(Location location) {
+        Value value = find(List.of(location)).get(location);
+        return value == null || value.kind() != Kind.TEXT ? null : value.text();
     }
 
     /** Returns the values at the given locations, without entries for those that do not exist. */

@@ -59,6 +59,11 @@ final class XmlBody extends Body {
         return prefixesMayHide && parser != null ? firstText(parser.withoutPrefixes(), location) : text;
     }
 
+    @Override
+    public @Nullable String tenant(Location location) {
+        return text(location);
+    }
+
     private static @Nullable String firstText(Document document, Location location) {
         List<Node> nodes = select(document, location.path());
         return nodes.isEmpty() ? null : nodes.get(0).getTextContent().strip();
