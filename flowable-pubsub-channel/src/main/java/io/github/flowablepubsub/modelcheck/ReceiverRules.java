@@ -43,14 +43,17 @@ record ReceiverRules(Deployed deployed, Model model) {
                 .flatMap(problems -> problems);
     }
 
-    /** Reports an event that no channel is known to bring and that has no definition, if it can only be meant for Pub/Sub. */
+    /**
+     * Reports an undefined event that no channel is known to bring: if it resembles a Pub/Sub event, or an instance would wait for it and
+     * there is no other type of channel. A start event that is not connected yet does no harm.
+     */
     private Stream<Problem> ofNoChannel(Receiver receiver) {
         boolean onlyPubSub = deployed.inboundFor(model).findAny().isPresent()
                 && deployed.otherInboundFor(model).findAny().isEmpty();
         boolean likePubSubEvent = NearMiss.closest(receiver.name(), knownEvents())
                 .filter(meant -> !deployed.sources(meant, model).isEmpty())
                 .isPresent();
-        boolean reported = (onlyPubSub || likePubSubEvent)
+        boolean reported = ((onlyPubSub && receiver.role() == Role.WAITS) || likePubSubEvent)
                 && !deployed.mayComeFromElsewhere(receiver.name(), model)
                 && deployed.inboundFor(model).allMatch(channel -> deployed.events(channel, receiver.name())
                         .isEmpty());

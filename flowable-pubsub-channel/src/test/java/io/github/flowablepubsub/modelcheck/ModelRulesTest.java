@@ -278,6 +278,26 @@ class ModelRulesTest {
                         PAID,
                         event("shipped"),
                         order(waitFor("wait") + waitFor("other", "shipped", ""))),
+                finds(
+                        "a forgotten event file",
+                        "UNKNOWN_EVENT:other",
+                        "waits forever",
+                        PAYMENTS,
+                        PAID,
+                        order(waitFor("wait") + waitFor("other", "shipped", ""))),
+                finds(
+                        "a misspelt start event",
+                        "UNKNOWN_EVENT:begin NO_RECEIVER:in-paid",
+                        "No instance is ever started",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("begin", "payed", ""))),
+                accepts(
+                        "a start event that is not connected yet",
+                        PAYMENTS,
+                        PAID,
+                        WAITS,
+                        process("refund", start("begin", "returned", ""))),
                 accepts("no Pub/Sub channel", PAID, order(waitFor("wait", "payed", ""))));
     }
 
