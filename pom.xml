@@ -335,6 +335,7 @@
                   <dependency>org.springframework:*</dependency>
                   <dependency>com.google.*:*</dependency>
                   <dependency>io.grpc:*</dependency>
+                  <dependency>io.micrometer:micrometer-core</dependency>
                 </ignoredNonTestScopedDependencies>
               </configuration>
             </execution>

@@ -49,6 +49,11 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-security</artifactId>
     </dependency>
+    <!-- Part of the actuator. The tests read its gauges. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
     <!-- The in-process Pub/Sub server, for when no other is configured. -->
     <dependency>
       <groupId>io.github.flowablepubsub</groupId>
