@@ -132,7 +132,7 @@ class DeploymentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
-    void theDocumentedRollbackTo6570609Works_andSoDoesTheNextUpgrade(String database) throws IOException {
+    void theDocumentedRollbackToSchema3Works_andSoDoesTheNextUpgrade(String database) throws IOException {
         install(Release.SCHEMA_3, database);
         stop(Release.SCHEMA_3);
         shipments.storeEveryState(start(Release.CURRENT), "new-");
@@ -159,6 +159,7 @@ class DeploymentTest {
         install(Release.CURRENT, "PostgreSQL");
         stop(Release.CURRENT);
 
+        // The pages have the names that they had in the baselines.
         for (String page : List.of(
                 "a-message-hangs.md", "monitoring.md", "operations.md", "bpmn-messages.md", "install-and-remove.md")) {
             // One block is only a condition, to be put into the statement before it.

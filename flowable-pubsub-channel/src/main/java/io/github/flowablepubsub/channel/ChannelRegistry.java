@@ -274,7 +274,7 @@ public final class ChannelRegistry {
             if (!reason.equals(unusable.get(id))) {
                 log.error(
                         "Channel {} is deployed, but can't be used, and everything else goes on: {}. Deploy a file that is"
-                                + " right, or undeploy the channel, see docs/install-and-remove.md",
+                                + " right, or undeploy the channel, see docs/upgrading.md",
                         id,
                         reason);
             }
@@ -305,7 +305,7 @@ public final class ChannelRegistry {
             log.warn(
                     "Channel {} has the same subscription as {}, which was deployed last and consumes it: {}. What {} has"
                             + " stored is still delivered. If it was renamed or its file deleted, undeploy {}; else take the"
-                            + " subscription out of its file, see docs/install-and-remove.md",
+                            + " subscription out of its file, see docs/upgrading.md",
                     id,
                     owner,
                     subscription,

@@ -40,7 +40,7 @@ public final class AutoCreate {
         this.topics = topics;
         if (requested && !enabled) {
             log.warn(
-                    "flowable.pubsub.auto-create.enabled has no effect without an emulator. Create topics and subscriptions as docs/subscription.md describes");
+                    "flowable.pubsub.auto-create.enabled has no effect without an emulator. Create topics and subscriptions as docs/deployment.md describes");
         }
     }
 

@@ -89,7 +89,7 @@ final class ChannelRefresh {
                         InboxGroups.Group::channel, Collectors.summingLong(InboxGroups.Group::messages)))
                 .forEach((channel, messages) -> log.warn(
                         "Channel {} is not deployed any more, and nobody delivers its {} unfinished messages. Deploy it again,"
-                                + " or discard them, see docs/install-and-remove.md",
+                                + " or discard them, see docs/upgrading.md",
                         channel,
                         messages));
     }

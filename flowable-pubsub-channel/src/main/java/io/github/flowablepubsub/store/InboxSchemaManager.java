@@ -24,7 +24,7 @@ import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
  * Creates, upgrades, checks and drops the inbox tables together with the engine's, following its
  * {@code database-schema-update} setting. It keeps two numbers in {@code ACT_GE_PROPERTY}. The version determines the
  * oldest jar that can run on the tables. The revision counts additive changes, which older jars ignore.
- * {@code docs/api.md} describes how to add one.
+ * {@code CONTRIBUTING.md} describes how to add one.
  */
 @Internal
 public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each report of {@code docs/cases.md} has a test that exists, with the report's number in a comment. Each guarantee of
- * {@code docs/guarantees.md} has a tag that tests use.
+ * Each report of {@code docs/contributing/cases.md} has a test that exists, with the report's number in a comment. Each
+ * guarantee of {@code docs/delivery.md} has a tag that tests use.
  */
 class CasesTest {
 
@@ -43,7 +43,7 @@ class CasesTest {
 
     private static List<Case> table() throws IOException {
         List<Case> cases = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "cases.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs", "contributing", "cases.md"))) {
             List<String> cells = Arrays.asList(line.split("\\|", -1));
             if (cells.size() == 6 && !cells.get(1).isBlank() && !cells.get(1).matches(" source |-+")) {
                 cases.add(new Case(found(NUMBER, cells.get(1)), cells.get(4)));
@@ -85,14 +85,18 @@ class CasesTest {
 
     @Test
     void eachGuaranteeHasATest() throws Exception {
-        List<String> guarantees = Files.readAllLines(Path.of("..", "docs", "guarantees.md")).stream()
+        List<String> guarantees = Files.readAllLines(Path.of("..", "docs", "delivery.md")).stream()
+                .dropWhile(line -> !line.startsWith("| guarantee |"))
+                .takeWhile(line -> line.startsWith("|"))
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee |"))
                 .toList();
         assertThat(guarantees).hasSize(10);
         Set<String> used = tagsInUse();
+        String tags = Files.readString(Path.of("..", "CONTRIBUTING.md"));
         for (String guarantee : guarantees) {
-            String tag = guarantee.split("\\|", -1)[1].strip().replace(' ', '-');
-            assertThat(guarantee).endsWith("| `" + tag + "` |");
+            String name = guarantee.split("\\|", -1)[1].strip();
+            String tag = name.replace(' ', '-');
+            assertThat(tags).contains("| " + name + " | `" + tag + "` |");
             assertThat(used).as("tags of tests").contains(tag);
         }
     }
@@ -100,8 +104,7 @@ class CasesTest {
     /** A misspelt tag would leave its test out of a selection without notice. */
     @Test
     void eachTagIsDocumented() throws IOException {
-        String tables = Files.readString(Path.of("..", "docs", "guarantees.md"))
-                + Files.readString(Path.of("..", "CONTRIBUTING.md"));
+        String tables = Files.readString(Path.of("..", "CONTRIBUTING.md"));
         assertThat(tagsInUse()).isSubsetOf(found(Pattern.compile("\\| `([a-z-]+)` \\|"), tables));
     }
 

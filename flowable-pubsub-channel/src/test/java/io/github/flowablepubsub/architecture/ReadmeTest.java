@@ -124,7 +124,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"configuration, policy", "delivery, afterCorrelation", "bpmn-messages, message"})
+    @CsvSource({"configuration, policy", "delivery, afterCorrelation", "modelling, message"})
     void theOtherChannelsDeploy(String page, String file) throws IOException {
         try (PubSubServer server = PubSubServer.start()) {
             server.createTopic("rueckmeldungen");
@@ -170,7 +170,7 @@ class ReadmeTest {
                 tests.append(squeezed(Files.readString(file)));
             }
         }
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             for (Path page : Stream.concat(Stream.of(ROOT.resolve("README.md")), docs)
                     .filter(path -> path.toString().endsWith(".md"))
                     .toList()) {
@@ -232,14 +232,14 @@ class ReadmeTest {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
             RuntimeService runtime = lab.node.engine.getRuntimeService();
             for (String event : List.of("tarifFuerAlle", "tarifFuerAuftrag")) {
-                String channel = snippet("docs/signals.md", "file: " + event + ".channel");
+                String channel = snippet("docs/modelling.md", "file: " + event + ".channel");
                 lab.server.createTopic(event);
                 lab.server.createSubscription(
                         channel.replaceAll("(?s).*\"subscription\": \"([^\"]+)\".*", "$1"), event);
                 lab.node.deployEvents(Map.of(
-                        "c.channel", channel, "e.event", snippet("docs/signals.md", "file: " + event + ".event")));
+                        "c.channel", channel, "e.event", snippet("docs/modelling.md", "file: " + event + ".event")));
                 lab.node.deployProcess(Models.chain(
-                        event, snippet("docs/signals.md", "file: " + event + ".bpmn"), Models.userTask("da")));
+                        event, snippet("docs/modelling.md", "file: " + event + ".bpmn"), Models.userTask("da")));
                 List.of("1", "2", "3").forEach(order -> lab.startOrder(event, order));
             }
             lab.inbox.messageInState(lab.publish("tarifFuerAlle", "{\"tarif\": \"B\"}"), "DONE");
@@ -319,8 +319,12 @@ class ReadmeTest {
 
     @Test
     void linksLeadSomewhere() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(Path.of("README.md"), Path.of("CONTRIBUTING.md")));
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        List<Path> pages = new ArrayList<>(List.of(
+                Path.of("README.md"),
+                Path.of("CONTRIBUTING.md"),
+                Path.of("CHANGELOG.md"),
+                Path.of("sample-app/README.md")));
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(file -> file.toString().endsWith(".md"))
                     .map(ROOT::relativize)
                     .forEach(pages::add);

@@ -53,8 +53,8 @@ class SourceFilesTest {
             declaration.matcher(text).results().forEach(type -> types.put(type.group(1), text));
         }
         Pattern code = Pattern.compile("`([A-Z][a-z]\\w+)(?:\\.(\\w+))?`|\\{@code ([A-Z][a-z]\\w+)}");
-        List<Path> guides = new ArrayList<>(
-                List.of(REPOSITORY.resolve("CONTRIBUTING.md"), REPOSITORY.resolve("docs/architecture.md")));
+        List<Path> guides = new ArrayList<>(List.of(
+                REPOSITORY.resolve("CONTRIBUTING.md"), REPOSITORY.resolve("docs/contributing/architecture.md")));
         sources.stream().filter(file -> file.endsWith("package-info.java")).forEach(guides::add);
         for (Path guide : guides) {
             Matcher named = code.matcher(Files.readString(guide));

@@ -22,12 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is made from the records and their defaults: the documentation's table, the JSON schema and the metadata of the application
+ * What is made from the records and their defaults: the documentation's tables, the JSON schema and the metadata of the application
  * properties. A file that is out of date is written anew, and the test fails once: look at it, and commit it.
  */
 class GeneratedFilesTest {
@@ -36,6 +35,23 @@ class GeneratedFilesTest {
             Path.of("src/main/resources/io/github/flowablepubsub/channel/channel.schema.json");
 
     private static final String PLACEHOLDER = "\\$\\{";
+
+    /** A table of the channel reference, which follows the marker {@code options: NAME}, and its options as a regex. */
+    private record Topic(String name, String options) {}
+
+    /** An inbound option is listed under the first topic that matches it. */
+    private static final List<Topic> TOPICS = List.of(
+            new Topic(
+                    "common",
+                    "key|channelType|type|subscription|eventKeyAttribute|channelEventKeyDetection.fixedValue"
+                            + "|policy.(buffer.timeToLive|deduplication.key|expectWithin)|mapping.fields.NAME"),
+            new Topic("detection", "channelEvent.*|correlation.*"),
+            new Topic("format", "deserializerType|mapping.*|schema.*|consumer.limits.*"),
+            new Topic("policy", "policy.*"),
+            new Topic("connection", "subscriptions|connection.*|consumer.*"),
+            new Topic("metadata", ".*OutputName"),
+            new Topic("beans", ".*DelegateExpression"),
+            new Topic("display", "name|description|category|extension"));
 
     private static void isUpToDate(Path file, String expected) throws IOException {
         String current = Files.exists(file) ? Files.readString(file) : "";
@@ -54,10 +70,25 @@ class GeneratedFilesTest {
     }
 
     @Test
-    void theDocumentationsTables() {
-        assertAll(
-                () -> table(Path.of("..", "docs", "configuration.md"), rows("", ChannelConfig.class)),
-                () -> table(Path.of("..", "docs", "sending.md"), rows("", OutboundChannelConfig.class)));
+    void theDocumentationsTables() throws IOException {
+        Path page = Path.of("..", "docs", "configuration.md");
+        String text = Files.readString(page);
+        Map<String, String> inbound = tableRows(ChannelConfig.class);
+        Map<String, String> unlisted = new LinkedHashMap<>(inbound);
+        for (Topic topic : TOPICS) {
+            List<String> options = unlisted.keySet().stream()
+                    .filter(option -> option.matches(topic.options()))
+                    .toList();
+            text = withTable(
+                    text, topic.name(), options.stream().map(inbound::get).toList());
+            options.forEach(unlisted::remove);
+        }
+        assertThat(unlisted.keySet()).as("options that fit none of TOPICS").isEmpty();
+
+        List<String> outboundOnly = tableRows(OutboundChannelConfig.class).values().stream()
+                .filter(row -> !inbound.containsValue(row))
+                .toList();
+        isUpToDate(page, withTable(text, "outbound", outboundOnly));
     }
 
     /** Lists a section's properties by the name in the table, including those that hold a section for each event. */
@@ -89,25 +120,33 @@ class GeneratedFilesTest {
                 .replaceFirst(
                         "^text( that is not blank)?", property.getType() == List.class ? "list of strings" : "string")
                 .replace("a duration such as PT30S, PT5M or P7D", "duration")
+                .replace("a Flowable expression such as ${myBean}", "expression")
+                .replaceFirst("^a (subscription|topic): .*, or (projects/\\S+)$", "name, or $2")
+                .replaceFirst("^a number of bytes above 0.*", "size")
+                .replaceFirst("^an? (JSON pointer|XPath|host and port) .*", "$1")
+                .replaceFirst(", from (\\d+) to " + Integer.MAX_VALUE, ", from $1")
+                .replace("one of true, false", "boolean")
+                .replaceFirst("^one of ", "")
                 .replace("a whole number", "integer")
                 .replace("true or false", "boolean");
     }
 
-    private static void table(Path file, Map<String, RecordComponent> properties) throws IOException {
-        String table = properties.entrySet().stream()
-                .map(property -> "| `%s` | %s | %s | %s |\n"
-                        .formatted(
-                                property.getKey(),
-                                type(property.getValue()),
-                                defaultOf(property.getKey()).isMissingNode()
-                                        ? ""
-                                        : "`" + defaultOf(property.getKey()).asText() + "`",
-                                meaning(property.getValue())))
-                .collect(Collectors.joining());
-        String head = "| property | value | default | meaning |\n|---|---|---|---|\n";
-        String text = Files.readString(file);
+    /** Returns the table row of each option of a channel file, by the option's name. */
+    private static Map<String, String> tableRows(Class<?> file) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        rows("", file).forEach((name, property) -> {
+            JsonNode value = defaultOf(name);
+            String shown = value.isMissingNode() ? "" : "`" + value.asText() + "`";
+            lines.put(name, "| `%s` | %s | %s | %s |\n".formatted(name, type(property), shown, meaning(property)));
+        });
+        return lines;
+    }
+
+    private static String withTable(String text, String topic, List<String> rows) {
+        String head = "<!-- options: " + topic + " -->\n| property | value | default | meaning |\n|---|---|---|---|\n";
+        assertThat(text).contains(head);
         int from = text.indexOf(head) + head.length();
-        isUpToDate(file, text.substring(0, from) + table + text.substring(text.indexOf("\n\n", from) + 1));
+        return text.substring(0, from) + String.join("", rows) + text.substring(text.indexOf("\n\n", from - 1) + 1);
     }
 
     @Test

@@ -34,7 +34,7 @@ class MessageCostTest {
 
     @Test
     void theDocumentedIndexMakesItTheSameForAnyNumber_andAWakeUpNeedsNone() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/bpmn-messages.md"))).contains(INDEX);
+        assertThat(Files.readString(Path.of("../docs/modelling.md"))).contains(INDEX);
         try (InboxBench bench = new InboxBench(TestDatabase.POSTGRES)) {
             bench.node.deployProcess(
                     MessageLab.definitions("p", MessageLab.chainOf(MessageLab.receive("w"), Models.userTask("t"))));

@@ -15,7 +15,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.eventregistry.api.FlowableEventInfo;
 import org.flowable.eventregistry.api.InboundEventFilter;
 
-/** Where the rows of {@code docs/policy.md} happen: processes and events that all share, a channel and an order for each. */
+/** Where the rows of {@code docs/contributing/policy.md} happen: processes and events that all share, a channel and an order for each. */
 final class PolicyLab implements AutoCloseable {
 
     static final String COMPLETED = "auftragAbgeschlossen";

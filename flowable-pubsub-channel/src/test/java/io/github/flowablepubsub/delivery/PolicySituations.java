@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What can happen to a message, by the words of {@code docs/policy.md}.  */
+/** What can happen to a message, by the words of {@code docs/contributing/policy.md}.  */
 final class PolicySituations {
 
     /** Makes it happen; returns the id of the message that it happened to. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each row of the table in {@code docs/policy.md} holds, through the real client, server and PostgreSQL. */
+/** Each row of the table in {@code docs/contributing/policy.md} holds, through the real client, server and PostgreSQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("rejection-is-an-outcome")
 class PolicyTableTest {
@@ -71,7 +71,7 @@ class PolicyTableTest {
     }
 
     static List<Expected> table() throws IOException {
-        String page = Files.readString(Path.of("../docs/policy.md"));
+        String page = Files.readString(Path.of("../docs/contributing/policy.md"));
         return page.substring(page.indexOf(BEGIN) + BEGIN.length())
                 .lines()
                 .takeWhile(line -> line.startsWith("|"))

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The plugin can leave an app: switched off, and without its jar, as {@code docs/install-and-remove.md} says. */
+/** The plugin can leave an app: switched off, and without its jar, as {@code docs/upgrading.md} says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 class RemovalTest {
@@ -48,7 +48,7 @@ class RemovalTest {
     private static String snippet(String marker) throws IOException {
         Matcher matcher = Pattern.compile(
                         "<!-- " + Pattern.quote(marker) + " -->\n```\\w+\n(.*?)\n```\n", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/install-and-remove.md")));
+                .matcher(Files.readString(Path.of("../docs/upgrading.md")));
         assertThat(matcher.find()).as(marker).isTrue();
         return matcher.group(1);
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The statements of {@code docs/a-message-hangs.md} and {@code docs/operations.md} say what they are said to say, and repair. */
+/** The statements of {@code docs/troubleshooting.md} and {@code docs/operations.md} say what they are said to say, and repair. */
 @Tag("once") // on one Flowable line, see .ci/run
 class DocumentedSqlTest {
 
@@ -43,7 +43,7 @@ class DocumentedSqlTest {
 
     private static Page page() throws IOException {
         Matcher matcher = Pattern.compile("<!-- sql: ([a-z-]+) -->\n```sql\n(.*?)\n```\n", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/a-message-hangs.md"))
+                .matcher(Files.readString(Path.of("../docs/troubleshooting.md"))
                         + Files.readString(Path.of("../docs/operations.md")).replace("ID_ = 4711", "ID_ = 1"));
         return new Page(matcher.results().collect(Collectors.toMap(found -> found.group(1), found -> found.group(2))));
     }

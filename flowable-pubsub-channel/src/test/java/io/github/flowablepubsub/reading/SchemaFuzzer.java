@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * Jazzer target for Avro and Protobuf bodies with logical and well-known types, also of listed revisions; see
- * {@code docs/message-formats.md}. The first byte chooses the format, the encoding and the revision.
+ * {@code docs/contributing/checks.md}. The first byte chooses the format, the encoding and the revision.
  */
 public final class SchemaFuzzer {
     private static final String AVRO =

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Runs the models of docs/long-steps.md. */
+/** Runs the models of docs/modelling.md. */
 @Tag("once")
 @Tag("extended")
 class LongStepTest {
@@ -26,7 +26,7 @@ class LongStepTest {
 
     private static String snippet(String marker) throws Exception {
         Matcher matcher = Pattern.compile("<!-- " + marker + " -->\n```\\w+\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/long-steps.md")));
+                .matcher(Files.readString(Path.of("../docs/modelling.md")));
         assertThat(matcher.find()).as(marker).isTrue();
         return matcher.group(1);
     }

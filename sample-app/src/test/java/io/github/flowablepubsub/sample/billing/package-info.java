@@ -1,4 +1,4 @@
-/** A long step that goes on after its JVM was killed, as docs/long-steps.md shows it. */
+/** A long step that goes on after its JVM was killed, as docs/modelling.md shows it. */
 @NullMarked
 package io.github.flowablepubsub.sample.billing;
 
