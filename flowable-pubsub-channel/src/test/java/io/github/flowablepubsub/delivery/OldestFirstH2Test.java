@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class OldestFirstH2Test extends OldestFirstContract {
     OldestFirstH2Test() {
         super(TestDatabase.H2);

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each row of the table in {@code docs/contributing/policy.md} holds, through the real client, server and PostgreSQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("rejection-is-an-outcome")
+@Tag("extended")
 class PolicyTableTest {
 
     private static final String BEGIN = "<!-- table: policy -->\n";

@@ -18,11 +18,13 @@ import org.flowable.common.engine.impl.cfg.multitenant.TenantInfoHolder;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.multitenant.MultiSchemaMultiTenantProcessEngineConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Flowable's engine with a database schema for each tenant. The plugin's threads see only the default tenant's. */
+@Tag("extended")
 class MultiSchemaTest {
 
     private static final class Tenants implements TenantInfoHolder {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Guarantee "nothing stops the rest": unusual input is kept byte for byte, and ten good messages behind it go through. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("nothing-stops-the-rest")
+@Tag("extended")
 class UnusualInputTest {
 
     private static final int GOOD_ONES = 10;

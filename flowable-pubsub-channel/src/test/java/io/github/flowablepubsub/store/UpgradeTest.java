@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** From the tables of the first version to those of this one, with messages in them. */
+@Tag("extended")
 class UpgradeTest {
 
     private static final String INSERT =

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The fixture is what it says, for tests that rely on it could not tell. */
 @Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
 class TestDatabaseTest {
 
     private static String one(Database database, String query) {

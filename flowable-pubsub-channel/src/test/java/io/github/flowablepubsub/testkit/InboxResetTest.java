@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("once")
+@Tag("extended")
 class InboxResetTest {
 
     /** Flowable's clean-database check reads the same counts. */

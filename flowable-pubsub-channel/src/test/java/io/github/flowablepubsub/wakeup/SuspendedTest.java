@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 /** A receiver that is suspended: its message waits, woken by the activation, however long it takes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class SuspendedTest {
 
     private final Lab lab = Lab.start(TestDatabase.POSTGRES);

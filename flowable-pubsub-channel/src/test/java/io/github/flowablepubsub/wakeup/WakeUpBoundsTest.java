@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a wake-up must not do. Nothing sweeps here: the interval is an hour. */
 @Tag("no-missed-wake-up")
+@Tag("extended")
+@Tag("once")
 class WakeUpBoundsTest {
 
     private static final int MANY = 300;
@@ -91,7 +93,6 @@ class WakeUpBoundsTest {
     }
 
     @Test
-    @Tag("extended")
     void aSubscriptionThatTakesOneOfManyLooksAtEachOnce() {
         String any = Models.catchEvent("warten")
                 .replace("<flowable:eventCorrelationParameter name=\"auftragId\" value=\"${auftragId}\"/>", "");
