@@ -136,7 +136,7 @@ final class ConsoleBench {
 
     private void measure(String view, LongSupplier requests) throws SQLException {
         for (int i = 0; i < WARM_UP; i++) {
-            requests.getAsLong();
+            var unused = requests.getAsLong();
         }
         long[] nanos = new long[RUNS];
         long found = 0;
