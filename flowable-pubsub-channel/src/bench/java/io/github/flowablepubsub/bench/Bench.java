@@ -32,10 +32,18 @@ public final class Bench {
         programs.put("console", ConsoleBench::run);
         programs.put("read", server -> ReadBench.run());
         programs.put("slow", SlowStepBench::run);
+        programs.put("nodes", NodesBench::run);
         programs.put("bulk", BulkBench::run);
         programs.put("channels", ChannelsBench::run);
         programs.put("models", ModelCheckBench::run);
         return programs;
+    }
+
+    static void quietLogs() {
+        quiet("io.zonky", Level.OFF); // it can't wait for its server's last checkpoint, ours does
+        quiet("com.zaxxer", Level.ERROR);
+        quiet("io.github.flowablepubsub", Level.WARN);
+        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // else Boot starts logging anew
     }
 
     private static void quiet(String logger, Level level) {
@@ -44,10 +52,7 @@ public final class Bench {
 
     /** One table per name; names are separated by commas. */
     public static void main(String[] args) throws Exception {
-        quiet("io.zonky", Level.OFF); // it can't wait for its server's last checkpoint, ours does
-        quiet("com.zaxxer", Level.ERROR);
-        quiet("io.github.flowablepubsub", Level.WARN);
-        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // else Boot starts logging anew
+        quietLogs();
         String wanted = System.getProperty("bench", "");
         Map<String, Program> programs = programs();
         for (String name : wanted.split(",", -1)) {

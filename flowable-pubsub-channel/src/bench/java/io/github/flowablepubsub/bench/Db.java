@@ -12,13 +12,18 @@ import org.postgresql.ds.PGSimpleDataSource;
  * One database.
  *
  * @param source plain connections, a new one each time
+ * @param postmaster the main process of its server
  */
-record Db(PGSimpleDataSource source) implements Tables {
+record Db(PGSimpleDataSource source, ProcessHandle postmaster) implements Tables {
 
     /** A pool as each node has one. */
     HikariDataSource pool(int size) {
+        return pool(source.getUrl(), size);
+    }
+
+    static HikariDataSource pool(String url, int size) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(source.getUrl());
+        config.setJdbcUrl(url);
         config.setUsername("postgres");
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(size);

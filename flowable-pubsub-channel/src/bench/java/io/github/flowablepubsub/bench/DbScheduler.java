@@ -67,8 +67,8 @@ final class DbScheduler implements Side {
             Cost.reset(db);
             long start = System.nanoTime();
             schedulers.forEach(Scheduler::start);
-            double seconds = countdown.await(start);
-            return new Run(seconds, Cost.of(db));
+            Usage usage = countdown.await(db);
+            return new Run(countdown.secondsSince(start), usage, Cost.of(db));
         } finally {
             schedulers.forEach(Scheduler::stop);
             pools.forEach(HikariDataSource::close);

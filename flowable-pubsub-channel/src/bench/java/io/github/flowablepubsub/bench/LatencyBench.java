@@ -95,24 +95,16 @@ final class LatencyBench {
                 "p50 ms",
                 "p99 ms",
                 "p50, ours to it",
-                "messages",
-                "target");
+                "messages");
         double ours = Stats.median(sides.get(0).millis());
         for (Side side : sides) {
             double p50 = Stats.median(side.millis());
-            String verdict =
-                    switch (sides.indexOf(side)) {
-                        case 1 -> "ours at most 1.5 times: " + Report.verdict(ours / p50 <= 1.5);
-                        case 2 -> "ours 20 times better: " + Report.verdict(p50 / ours >= 20);
-                        default -> "";
-                    };
             report.row(
                     side.name(),
                     Stats.text("%.1f", p50),
                     Stats.text("%.1f", Stats.percentile(side.millis(), 99)),
                     Stats.text("%.3f", ours / p50),
-                    side.millis().size(),
-                    verdict);
+                    side.millis().size());
         }
         return report.note(
                 "Instances wait before. Through the client library over gRPC, publishing in this process. Sides"

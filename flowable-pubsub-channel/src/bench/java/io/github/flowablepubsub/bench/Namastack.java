@@ -79,8 +79,8 @@ final class Namastack implements Side {
                         start.set(System.nanoTime());
                     });
             Cost.reset(db);
-            double seconds = countdown.await(start.get());
-            return new Run(seconds, Cost.of(db));
+            Usage usage = countdown.await(db);
+            return new Run(countdown.secondsSince(start.get()), usage, Cost.of(db));
         } finally {
             contexts.forEach(ConfigurableApplicationContext::close);
         }

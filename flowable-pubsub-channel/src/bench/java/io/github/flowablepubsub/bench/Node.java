@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.bench;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
@@ -10,14 +11,19 @@ import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEntityEvent;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.delegate.event.AbstractFlowableEngineEventListener;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 import org.flowable.eventregistry.api.EventRepositoryService;
@@ -123,6 +129,22 @@ final class Node implements AutoCloseable {
                 .addString("p.bpmn20.xml", Models.PROCESS)
                 .deploy();
         return this;
+    }
+
+    /** Adds a synchronous step after the completion. Orders named slow… take so long, those named hang… wait for the latch. */
+    void addStep(Duration slow, CountDownLatch hangUntil) {
+        var step = new AbstractFlowableEngineEventListener() {
+            @Override
+            protected void taskCreated(FlowableEngineEntityEvent event) {
+                String order = String.valueOf(getExecution(event).getVariable("auftragId"));
+                if (order.startsWith("slow")) {
+                    Uninterruptibles.sleepUninterruptibly(slow);
+                } else if (order.startsWith("hang")) {
+                    Uninterruptibles.awaitUninterruptibly(hangUntil);
+                }
+            }
+        };
+        engine.getRuntimeService().addEventListener(step, FlowableEngineEventType.TASK_CREATED);
     }
 
     /** An instance that waits for the completion of this order. */

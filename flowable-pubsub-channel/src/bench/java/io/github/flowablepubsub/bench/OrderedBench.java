@@ -11,7 +11,8 @@ final class OrderedBench {
 
     private static final int PER_KEY = 10;
 
-    private static final double NOISE = 0.1;
+    /** Against namastack-outbox, the only other side that keeps an order. */
+    private static final double TARGET = 1.5;
 
     private OrderedBench() {}
 
@@ -37,10 +38,11 @@ final class OrderedBench {
                 "nodes",
                 "side",
                 "rows/s",
-                "of ours",
+                "ours against it",
                 "rounds",
+                Usage.HEADING,
                 "statements / transactions with BEGIN / WAL bytes / buffers per row",
-                "target: ours ahead");
+                "target: at least " + TARGET);
         for (String count : Settings.names("nodes", List.of("1", "2"))) {
             int nodes = Integer.parseInt(count);
             List<Side> sides = sides(nodes);
@@ -76,21 +78,18 @@ final class OrderedBench {
         for (Map.Entry<Side, List<Side.Run>> entry : runs.entrySet()) {
             List<Double> rates = rates(entry.getValue(), rows);
             double rate = Stats.median(rates);
-            boolean own = entry.getKey() instanceof OurRelay;
+
             report.row(
                     nodes,
                     entry.getKey().name(),
                     Stats.text("%.0f", rate),
-                    Stats.text("%.2f", rate / ours),
+                    Stats.text("%.2f", ours / rate),
                     Stats.rounds(rates, "%.0f"),
+                    Usage.sum(entry.getValue().stream().map(Side.Run::usage).toList())
+                            .perMessage(),
                     entry.getValue().get(entry.getValue().size() - 1).cost().perMessage(rows),
-                    own ? "" : ahead(ours, rate));
+                    entry.getKey() instanceof Namastack ? Report.verdict(ours / rate >= TARGET) : "");
         }
-    }
-
-    /** Medians that are closer than the rounds of one side are no lead. */
-    private static String ahead(double ours, double other) {
-        return Math.abs(ours / other - 1) < NOISE ? "tie, NOT MET" : Report.verdict(ours > other);
     }
 
     private static List<Double> rates(List<Side.Run> runs, int rows) {

@@ -77,14 +77,14 @@ record OurRelay(boolean handedOver) implements Side {
                 keys.forEach(key -> lanes.add(new Lane(Messages.CHANNEL, key)));
                 relays.forEach(relay -> relay.offer(lanes));
             }
-            double seconds = countdown.await(start);
+            Usage usage = countdown.await(db);
             Cost cost = Cost.of(db);
             relays.forEach(relay -> relay.stop(Duration.ofSeconds(10)));
             long done = db.number("select count(*) from FLW_PUBSUB_INBOX where STATE_ in ('DONE', 'DISCARDED')");
             if (done != keys.size()) {
                 throw new IllegalStateException(done + " of " + keys.size() + " rows are finished");
             }
-            return new Run(seconds, cost);
+            return new Run(countdown.secondsSince(start), usage, cost);
         } finally {
             for (Node engine : engines) {
                 engine.close();

@@ -57,7 +57,7 @@ final class PairedRelayBench {
 
     /** One side: a round for each byte of its standard input. */
     public static void main(String[] args) throws Exception {
-        AtomicReference<Side.Countdown> countdown = new AtomicReference<>();
+        AtomicReference<Countdown> countdown = new AtomicReference<>();
         PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
                 .setRelayThreads(THREADS)
                 .setSubscriberEnabled(false)
@@ -70,7 +70,10 @@ final class PairedRelayBench {
                     List<String> orders = IntStream.range(0, INSTANCES)
                             .mapToObj(i -> prefix + i)
                             .toList();
-                    System.out.println(RATE + INSTANCES / RelayBench.ours(db, node, orders, countdown, new Counting()));
+                    System.out.println(RATE
+                            + INSTANCES
+                                    / RelayBench.ours(db, node, orders, countdown, new Counting())
+                                            .seconds());
                 }
             }
         }

@@ -22,10 +22,13 @@ final class Postgres implements AutoCloseable {
 
     private final EmbeddedPostgres server;
     private final Path data;
+    private final ProcessHandle postmaster;
 
-    private Postgres(EmbeddedPostgres server, Path data) {
+    private Postgres(EmbeddedPostgres server, Path data) throws IOException {
         this.server = server;
         this.data = data;
+        String pid = Files.readAllLines(data.resolve("postmaster.pid")).get(0);
+        this.postmaster = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
     }
 
     /** Its files lie in a new directory in {@code -Dbench.data}, by default the directory for temporary files. */
@@ -53,7 +56,7 @@ final class Postgres implements AutoCloseable {
     Db create() throws SQLException {
         String name = "b" + UUID.randomUUID().toString().replace("-", "");
         sql("create database " + name);
-        Db db = new Db((PGSimpleDataSource) server.getDatabase("postgres", name));
+        Db db = new Db((PGSimpleDataSource) server.getDatabase("postgres", name), postmaster);
         db.sql("create extension if not exists pg_stat_statements");
         return db;
     }

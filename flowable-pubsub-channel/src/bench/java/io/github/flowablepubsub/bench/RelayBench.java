@@ -7,18 +7,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /** Moving process instances that wait: our relay against Flowable's own event registry on the same events. */
 final class RelayBench {
 
-    private static final double TARGET = 1;
+    /** With a distant database, our one transaction should win against Flowable's several. */
+    private static final double TARGET = Settings.number("distance", 0) > 0 ? 1.15 : 1;
 
     /** Messages that are not counted: for so long the JVM compiles our code, Flowable's for 5,000. */
     static final int WARM_UP = Settings.number("warmUp", 15_000);
 
     private RelayBench() {}
+
+    /** One side's turn with all instances. */
+    record Round(double seconds, Usage usage) {}
 
     static Report run(Postgres server) throws Exception {
         int instances = Settings.number("instances", 1000);
@@ -31,13 +37,14 @@ final class RelayBench {
                 "instances/s",
                 "of stock",
                 "rounds",
+                Usage.HEADING,
                 "target: at least " + TARGET);
         for (String count : Settings.names("threads", List.of("1", "4"))) {
             int threads = Integer.parseInt(count);
-            List<Double> ours = new ArrayList<>();
-            List<Double> stock = new ArrayList<>();
+            List<Round> ours = new ArrayList<>();
+            List<Round> stock = new ArrayList<>();
             Counting counting = new Counting();
-            AtomicReference<Side.Countdown> countdown = new AtomicReference<>(new Side.Countdown(0));
+            AtomicReference<Countdown> countdown = new AtomicReference<>(new Countdown(0));
             PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
                     .setRelayThreads(threads)
                     .setSubscriberEnabled(false)
@@ -59,51 +66,61 @@ final class RelayBench {
                         ours(ourDb, node, orders, countdown, counting);
                         continue;
                     }
-                    double stockSeconds = round % 2 == 0 ? stock(stockDb, other, orders, threads) : 0;
-                    double ourSeconds = ours(ourDb, node, orders, countdown, counting);
-                    stockSeconds = round % 2 == 0 ? stockSeconds : stock(stockDb, other, orders, threads);
+                    Round stockFirst = round % 2 == 0 ? stock(stockDb, other, orders, threads) : null;
+                    Round ourRound = ours(ourDb, node, orders, countdown, counting);
+                    Round stockRound = stockFirst == null ? stock(stockDb, other, orders, threads) : stockFirst;
                     if (round > 0) {
-                        ours.add(instances / ourSeconds);
-                        stock.add(instances / stockSeconds);
+                        ours.add(ourRound);
+                        stock.add(stockRound);
                     }
                 }
             }
-            row(report, threads, "stock eventReceived", stock, stock, "");
+            row(report, threads, "stock eventReceived", instances, stock, 1, "");
             report.note(threads + " thread(s), another round of ours, counted:" + counting.profile(instances));
-            double ratio = Stats.median(ours) / Stats.median(stock);
-            row(report, threads, "our relay", ours, stock, Report.verdict(ratio >= TARGET));
+            double ratio = ratio(ours, stock);
+            row(report, threads, "our relay", instances, ours, ratio, Report.verdict(ratio >= TARGET));
         }
         return report.note(
                 "Instances are started and messages stored before. The clock runs from the first message that is done to the"
                         + " last; before that our relay needs some 70 ms to start. Both databases are vacuumed, analyzed and checkpointed"
-                        + " first. Sides take turns, also in who is first; medians; " + warmUp
+                        + " first. Sides take turns, also in who is first. Rates are medians, and the ratio is the median of the rounds' ratios; "
+                        + warmUp
                         + " rounds before only warm up.");
     }
 
+    /** Compares each round with the other side's next to it, because a machine's speed drifts during a run. */
+    private static double ratio(List<Round> ours, List<Round> stock) {
+        return Stats.median(IntStream.range(0, ours.size())
+                .mapToObj(i -> stock.get(i).seconds() / ours.get(i).seconds())
+                .toList());
+    }
+
     private static void row(
-            Report report, int threads, String side, List<Double> rates, List<Double> stock, String verdict) {
+            Report report, int threads, String side, int instances, List<Round> rounds, double ratio, String verdict) {
+        List<Double> rates =
+                rounds.stream().map(round -> instances / round.seconds()).toList();
         report.row(
                 threads,
                 side,
                 Stats.text("%.0f", Stats.median(rates)),
-                Stats.text("%.2f", Stats.median(rates) / Stats.median(stock)),
+                Stats.text("%.2f", ratio),
                 Stats.rounds(rates, "%.0f"),
+                Usage.sum(rounds.stream().map(Round::usage).toList()).perMessage(),
                 verdict);
     }
 
-    static double ours(
-            Db db, Node node, List<String> orders, AtomicReference<Side.Countdown> current, Counting counting)
+    static Round ours(Db db, Node node, List<String> orders, AtomicReference<Countdown> current, Counting counting)
             throws Exception {
         orders.parallelStream().forEach(node::startOrder);
         Messages.store(node.store(), orders);
-        Side.Countdown countdown = new Side.Countdown(orders.size());
+        Countdown countdown = new Countdown(orders.size());
         current.set(countdown);
         counting.reset();
         quiet(db);
         node.plugin.runtime().start();
-        double seconds = countdown.awaitSinceFirst();
+        Usage usage = countdown.await(db);
         node.plugin.runtime().stop();
-        return seconds;
+        return new Round(countdown.seconds(), usage);
     }
 
     /** What starting the instances has left to do is done before the clock starts, on both sides. */
@@ -111,23 +128,23 @@ final class RelayBench {
         db.sql("vacuum analyze", "checkpoint");
     }
 
-    private static double stock(Db db, Stock stock, List<String> orders, int threads) throws Exception {
+    private static Round stock(Db db, Stock stock, List<String> orders, int threads) throws Exception {
         orders.parallelStream().forEach(stock.node::startOrder);
         Queue<String> events = new ConcurrentLinkedQueue<>(
                 orders.stream().map(Models::completion).toList());
-        Side.Countdown countdown = new Side.Countdown(orders.size());
+        Countdown countdown = new Countdown(orders.size());
         quiet(db);
+        ExecutorService callers = Executors.newFixedThreadPool(threads);
         for (int i = 0; i < threads; i++) {
-            new Thread(
-                            () -> {
-                                for (String event = events.poll(); event != null; event = events.poll()) {
-                                    stock.received(event);
-                                    countdown.one();
-                                }
-                            },
-                            "stock-" + i)
-                    .start();
+            callers.execute(() -> {
+                for (String event = events.poll(); event != null; event = events.poll()) {
+                    stock.received(event);
+                    countdown.one();
+                }
+            });
         }
-        return countdown.awaitSinceFirst();
+        Usage usage = countdown.await(db);
+        callers.shutdown();
+        return new Round(countdown.seconds(), usage);
     }
 }

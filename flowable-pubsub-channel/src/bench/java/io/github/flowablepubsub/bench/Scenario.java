@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.bench;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
@@ -16,9 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.flowable.common.engine.api.delegate.event.FlowableEngineEntityEvent;
-import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
-import org.flowable.engine.delegate.event.AbstractFlowableEngineEventListener;
 
 /** Nodes on one database and one Pub/Sub server, with orders whose process has a synchronous step. Uses only released API. */
 final class Scenario implements AutoCloseable {
@@ -61,22 +57,7 @@ final class Scenario implements AutoCloseable {
 
     /** Orders named slow… take 200 ms, those named hang… until the end. */
     void addStep(Node node) {
-        node.engine
-                .getRuntimeService()
-                .addEventListener(
-                        new AbstractFlowableEngineEventListener() {
-                            @Override
-                            protected void taskCreated(FlowableEngineEntityEvent event) {
-                                String order =
-                                        String.valueOf(getExecution(event).getVariable("auftragId"));
-                                if (order.startsWith("slow")) {
-                                    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
-                                } else if (order.startsWith("hang")) {
-                                    Uninterruptibles.awaitUninterruptibly(end);
-                                }
-                            }
-                        },
-                        FlowableEngineEventType.TASK_CREATED);
+        node.addStep(Duration.ofMillis(200), end);
     }
 
     static List<String> start(Node node, String prefix, int count) {

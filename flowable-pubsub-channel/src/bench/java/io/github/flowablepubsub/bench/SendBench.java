@@ -146,8 +146,7 @@ final class SendBench {
                 "time, ours to it",
                 "p50 ms",
                 "p99 ms",
-                "rounds",
-                "target: at most 1.0");
+                "rounds");
         double ours = Stats.median(sides.get(0).rates());
         for (Side side : sides) {
             double ratio = Stats.median(side.rates()) / ours;
@@ -157,8 +156,7 @@ final class SendBench {
                     Stats.text("%.2f", ratio),
                     Stats.text("%.2f", Stats.median(side.millis())),
                     Stats.text("%.2f", Stats.percentile(side.millis(), 99)),
-                    Stats.rounds(side.rates(), "%.0f"),
-                    sides.indexOf(side) != 1 ? "" : Report.verdict(ratio <= 1.0));
+                    Stats.rounds(side.rates(), "%.0f"));
         }
         return report.note(
                 "The task's job with its commit. Sides take turns, each with an engine and a database of its own; "

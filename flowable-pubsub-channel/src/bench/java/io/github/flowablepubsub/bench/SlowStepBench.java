@@ -1,64 +1,76 @@
 package io.github.flowablepubsub.bench;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /** Process steps that call a slow service, or hang. */
 final class SlowStepBench {
     private static final int POOL = 50;
+    private static final int PER_THREAD = 50;
+    private static final int WARM_UP = Settings.number("warmUp", 5000);
+    private static final double TARGET = 0.97;
 
     private SlowStepBench() {}
 
     static Report run(Postgres server) throws Exception {
         Report report = new Report("slow and hanging steps", "situation", "result");
-        int concurrency = slowSteps(server, report);
-        stock(server, report, concurrency);
+        slowSteps(server, report);
         hangingSteps(server, report);
         smallPool(server, report);
-        nodes(server, report);
+
         return report;
     }
 
-    private static int slowSteps(Postgres server, Report report) throws Exception {
-        try (Scenario scenario = new Scenario(server)) {
-            Node node = scenario.addNode(POOL, settings -> settings);
-            scenario.rate(Scenario.start(node, "warm", 2000));
-            scenario.rate(Scenario.start(node, "slowWarm", 100));
-            int workers = workers();
-            double rate = scenario.rate(Scenario.start(node, "slow", 50 * workers));
+    /** Ours and stock take turns, after the same warm-up. Stock gets as many threads as our relay grows to. */
+    private static void slowSteps(Postgres server, Report report) throws Exception {
+        try (Scenario ours = new Scenario(server);
+                Scenario other = new Scenario(server);
+                Stock stock = new Stock(other.db.pool(POOL))) {
+            Node node = ours.addNode(POOL, settings -> settings);
+            other.addStep(stock.node);
+            ours.rate(Scenario.start(node, "warm", WARM_UP));
+            ours.rate(Scenario.start(node, "slowWarm", 200));
+            int threads = workers();
+            List<Double> ourRates = new ArrayList<>();
+            List<Double> stockRates = new ArrayList<>();
+            Client client = consume(other, stock, threads);
+            try (client) {
+                other.rate(Scenario.start(stock.node, "warm", WARM_UP));
+                other.rate(Scenario.start(stock.node, "slowWarm", 200));
+                for (int round = 0; round < Settings.number("rounds", 3); round++) {
+                    String name = "slow" + round + "-";
+                    ourRates.add(ours.rate(Scenario.start(node, name, PER_THREAD * threads)));
+                    stockRates.add(other.rate(Scenario.start(stock.node, name, PER_THREAD * threads)));
+                }
+            }
+            double ratio = Stats.median(ourRates) / Stats.median(stockRates);
+            report.row("200 ms step, pool of 50, default settings", rates(ourRates, threads));
+            report.row("the same with eventReceived in the callback", rates(stockRates, threads));
             report.row(
-                    "200 ms step, pool of 50, default settings", Stats.text("%.1f/s with %d workers", rate, workers()));
-            return workers();
+                    "ratio; target: at least " + TARGET,
+                    Stats.text("%.3f, %s", ratio, Report.verdict(ratio >= TARGET)));
         }
+    }
+
+    private static String rates(List<Double> rounds, int threads) {
+        return Stats.text("%.1f/s with %d threads (%s)", Stats.median(rounds), threads, Stats.rounds(rounds, "%.1f"));
+    }
+
+    private static Client consume(Scenario scenario, Stock stock, int threads) {
+        return Client.start(scenario.pubsub.endpoint(), Models.CHANNEL + "-sub", threads, (message, reply) -> {
+            String body = message.getData().toStringUtf8();
+            stock.received(body);
+            reply.ack();
+            scenario.delivered(body.split("\"", -1)[3]);
+        });
     }
 
     private static int workers() {
         return (int) Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("pubsub-relay-"))
                 .count();
-    }
-
-    private static void stock(Postgres server, Report report, int threads) throws Exception {
-        try (Scenario scenario = new Scenario(server);
-                Stock stock = new Stock(scenario.db.pool(POOL))) {
-            scenario.addStep(stock.node);
-            Client client =
-                    Client.start(scenario.pubsub.endpoint(), Models.CHANNEL + "-sub", threads, (message, reply) -> {
-                        String body = message.getData().toStringUtf8();
-                        stock.received(body);
-                        reply.ack();
-                        scenario.delivered(body.split("\"", -1)[3]);
-                    });
-            try (client) {
-                scenario.rate(Scenario.start(stock.node, "warm", 500));
-                report.row(
-                        "the same with eventReceived in the callback",
-                        Stats.text(
-                                "%.1f/s with %d threads",
-                                scenario.rate(Scenario.start(stock.node, "slow", 50 * threads)), threads));
-            }
-        }
     }
 
     private static void hangingSteps(Postgres server, Report report) throws Exception {
@@ -86,24 +98,6 @@ final class SlowStepBench {
                 result = "fails";
             }
             report.row("16 threads, pool of 10, ten steps hang: the app's request", result);
-        }
-    }
-
-    private static void nodes(Postgres server, Report report) throws Exception {
-        try (Scenario scenario = new Scenario(server)) {
-            double ofOne = 0;
-            for (int count : List.of(1, 2, 4)) {
-                while (scenario.nodes.size() < count) {
-                    scenario.addNode(15, settings -> settings.setRelayThreads(8));
-                }
-                Node node = scenario.nodes.get(0);
-                scenario.rate(Scenario.start(node, "warm" + count + "-", 100));
-                double rate = scenario.rate(Scenario.start(node, "slow" + count + "-", 400 * count));
-                ofOne = count == 1 ? rate : ofOne;
-                report.row(
-                        "200 ms step, " + count + " nodes with 8 threads each",
-                        Stats.text("%.1f/s, ratio %.2f", rate, rate / ofOne));
-            }
         }
     }
 }

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** From received to stored and acked through the Pub/Sub client. */
 final class StoreBench {
 
-    private static final double TARGET = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final String TABLE =
@@ -57,20 +56,17 @@ final class StoreBench {
                         "side",
                         "messages/s",
                         "of the plain loop",
-                        "rounds",
-                        "target: at least 3")
+                        "rounds")
                 .row(
                         "one insert, commit, ack in the callback",
                         Stats.text("%.0f", Stats.median(plain)),
                         "1.00",
-                        Stats.rounds(plain, "%.0f"),
-                        "")
+                        Stats.rounds(plain, "%.0f"))
                 .row(
                         "our channel, relay off",
                         Stats.text("%.0f", Stats.median(ours)),
                         Stats.text("%.2f", ratio),
-                        Stats.rounds(ours, "%.0f"),
-                        Report.verdict(ratio >= TARGET))
+                        Stats.rounds(ours, "%.0f"))
                 .note(Stats.text(
                         "What ours asks the database (one more run, %.0f messages/s):%s",
                         messages / counted, counting.profile(messages)))

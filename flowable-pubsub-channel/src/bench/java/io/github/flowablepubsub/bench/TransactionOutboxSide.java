@@ -65,8 +65,8 @@ record TransactionOutboxSide(boolean handedOver) implements Side {
                 outboxes.forEach(outbox -> executors.execute(() -> flush(outbox, countdown)));
             }
             Cost.reset(db);
-            double seconds = countdown.await(start.get());
-            return new Run(seconds, Cost.of(db));
+            Usage usage = countdown.await(db);
+            return new Run(countdown.secondsSince(start.get()), usage, Cost.of(db));
         } finally {
             executors.shutdownNow();
             workers.forEach(ExecutorService::shutdownNow);
