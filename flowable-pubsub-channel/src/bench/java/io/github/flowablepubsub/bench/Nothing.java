@@ -1,13 +1,12 @@
 package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ParsedMessage;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.function.BooleanSupplier;
 
@@ -29,8 +28,7 @@ final class Nothing extends Correlator {
     }
 
     @Override
-    public Outcome correlate(
-            RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(ParsedMessage message, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
         return new Outcome.Delivered(Triggered.NONE);
     }

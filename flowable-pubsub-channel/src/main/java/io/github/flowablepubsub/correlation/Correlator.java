@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.pipeline.ParsedMessage;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxRow;
@@ -65,6 +66,11 @@ public class Correlator {
         this.eventRegistry = eventRegistry;
     }
 
+    /** Prepares a message for the methods that search for its receivers. Reads nothing yet. */
+    public ParsedMessage parseOnce(RegisteredChannel channel, Incoming message) {
+        return reader.parseOnce(channel, message);
+    }
+
     /**
      * Finds the message's receivers and triggers them.
      *
@@ -75,10 +81,11 @@ public class Correlator {
      * @return the outcome; nothing was changed unless it is {@link Outcome.Delivered}
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Outcome correlate(
-            RegisteredChannel channel, Incoming message, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(ParsedMessage parsed, BooleanSupplier isNext, Runnable beforeDelivery) {
+        RegisteredChannel channel = parsed.channel();
+        Incoming message = parsed.incoming();
         return tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
-            Found found = findOrLookAgain(channel, message);
+            Found found = findOrLookAgain(parsed);
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
             }
@@ -94,14 +101,13 @@ public class Correlator {
      * Finds the message's receivers. If there are none, refreshes the event definitions and searches again if they
      * changed.
      */
-    private Found findOrLookAgain(RegisteredChannel channel, Incoming message) {
+    private Found findOrLookAgain(ParsedMessage message) {
         long changes = definitions.changes();
-        Found found = find(channel, message);
+        Found found = find(message);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
-            ReadResult unused =
-                    reader.readUnfiltered(channel, message); // reloads the event definition, which may raise changes()
-            return changes == definitions.changes() ? found : find(channel, message);
+            ReadResult unused = message.result(); // reloads the event definition, which may raise changes()
+            return changes == definitions.changes() ? found : find(message);
         }
         return found;
     }
@@ -121,8 +127,8 @@ public class Correlator {
         }
     }
 
-    private Found find(RegisteredChannel channel, Incoming message) {
-        return find(channel, reader.readUnfiltered(channel, message));
+    private Found find(ParsedMessage message) {
+        return find(message.channel(), message.result());
     }
 
     private Found find(RegisteredChannel channel, ReadResult reading) {
@@ -289,8 +295,8 @@ public class Correlator {
      * Returns why a message would have to wait now: {@code SUSPENDED}, or {@code NO_MATCH} for any other cause; null if
      * a delivery is worth attempting. Changes nothing.
      */
-    public @Nullable Reason reasonToWait(RegisteredChannel channel, Incoming message) {
-        Found found = find(channel, message);
+    public @Nullable Reason reasonToWait(ParsedMessage message) {
+        Found found = find(message);
         Reason rejection = found.rejection() == null ? null : found.rejection().reason();
         if (rejection == Reason.AMBIGUOUS
                 || (rejection == null && found.unclaimed().isEmpty())) {
@@ -402,10 +408,10 @@ public class Correlator {
      * Returns whether a subscription for the message exists that was created by this time. Changes nothing. Unique starts do not count:
      * they take a message only once their instance has ended, and that time is not known.
      */
-    public boolean hadReceiverAt(RegisteredChannel channel, Incoming message, OffsetDateTime time) {
-        return reader.readUnfiltered(channel, message) instanceof ReadResult.Events read
+    public boolean hadReceiverAt(ParsedMessage message, OffsetDateTime time) {
+        return message.result() instanceof ReadResult.Events read
                 && read.events().stream()
-                        .map(event -> route(event, channel.config()))
+                        .map(event -> route(event, message.channel().config()))
                         .filter(route -> route.obstacle() == null)
                         .flatMap(route -> route.find().stream())
                         .anyMatch(found -> !found.getCreated().toInstant().isAfter(time.toInstant())

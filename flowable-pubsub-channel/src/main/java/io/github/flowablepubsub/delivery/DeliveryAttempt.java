@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.ParsedMessage;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
@@ -49,6 +50,7 @@ final class DeliveryAttempt {
 
     private RunningDeliveries.@Nullable Running running;
     private @Nullable Incoming incoming;
+    private @Nullable ParsedMessage parsed;
     private @Nullable InboxRow row;
     private @Nullable Outcome outcome;
     private @Nullable RowChange change;
@@ -116,6 +118,13 @@ final class DeliveryAttempt {
         return incoming;
     }
 
+    private ParsedMessage parse(InboxSession session, InboxRow message) {
+        if (parsed == null) {
+            parsed = correlator.parseOnce(channel, load(session, message));
+        }
+        return parsed;
+    }
+
     /** Triggers the receivers of a message, unless it has expired or an older message of its lane must go first. */
     Outcome correlate(InboxSession session, InboxRow message, LaneOrder order) {
         row = message;
@@ -136,10 +145,8 @@ final class DeliveryAttempt {
         }
         memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
         try {
-            return correlator.reasonToWait(
-                            channel,
-                            content.incoming(message.messageId(), message.orderingKey(), message.publishedAt()))
-                    == null;
+            Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
+            return correlator.reasonToWait(correlator.parseOnce(channel, olderMessage)) == null;
         } catch (RuntimeException | LinkageError e) {
             return true;
         }
@@ -148,7 +155,7 @@ final class DeliveryAttempt {
     private Outcome correlateUnlessExpired(InboxSession session, InboxRow message, LaneOrder order) {
         if (message.expired()
                 && new Expiry(session, message, channel)
-                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(channel, load(session, message), time))) {
+                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(parse(session, message), time))) {
             String event = String.valueOf(message.eventKey());
             return message.reason() == Reason.NO_EVENT_DEFINITION
                     ? Outcome.unknownEvent(event)
@@ -163,9 +170,9 @@ final class DeliveryAttempt {
         BooleanSupplier isNext = () -> order.isNext(message, older -> mayHaveReceiver(session, older));
         try {
             return begin(message)
-                    .withTimeout(
-                            () -> correlator.correlate(channel, load(session, message), isNext, () -> matched = true));
+                    .withTimeout(() -> correlator.correlate(parse(session, message), isNext, () -> matched = true));
         } catch (RuntimeException | Error e) {
+            parsed = null; // frees the events, which may have filled the heap
             failedAt = matched ? Receivers.lastActivity() : null;
             throw e;
         }
@@ -242,7 +249,7 @@ final class DeliveryAttempt {
     }
 
     private @Nullable Reason reasonToWait(InboxTransactions transactions, InboxRow message) {
-        return transactions.call(session -> correlator.reasonToWait(channel, load(session, message)));
+        return transactions.call(session -> correlator.reasonToWait(parse(session, message)));
     }
 
     /**

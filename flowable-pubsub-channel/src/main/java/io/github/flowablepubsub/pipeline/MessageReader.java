@@ -107,6 +107,11 @@ public final class MessageReader {
         return readSafely(channel, message, false, null);
     }
 
+    /** Prepares {@link #readUnfiltered} for several uses of its result. Reads nothing yet. */
+    public ParsedMessage parseOnce(RegisteredChannel channel, Incoming message) {
+        return new ParsedMessage(this, definitions, channel, message);
+    }
+
     @SuppressWarnings("unchecked") // the pipeline's beans take Object: the parsed body in the channel's format
     private ReadResult readSafely(
             RegisteredChannel channel, Incoming message, boolean fetched, @Nullable Consumer<String> retained) {

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.github.flowablepubsub.Internal;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
@@ -17,6 +18,9 @@ public final class Compression {
 
     /** The first byte of zlib with the default window size. Neither JSON nor XML can begin with it. */
     private static final byte USUAL_ZLIB = 0x78;
+
+    /** A body below this inflated size is read in one pass. A larger one is measured before it gets memory. */
+    private static final int UNMEASURED = 256 * 1024;
 
     private Compression() {}
 
@@ -39,8 +43,13 @@ public final class Compression {
             return bytes;
         }
         try (InputStream in = open(body)) {
-            byte[] inflated = new byte[measure(body, limits)];
-            in.readNBytes(inflated, 0, inflated.length);
+            byte[] head = in.readNBytes(UNMEASURED);
+            limits.checkInflatedBytes(head.length);
+            if (head.length < UNMEASURED) {
+                return head;
+            }
+            byte[] inflated = Arrays.copyOf(head, measure(body, limits));
+            in.readNBytes(inflated, head.length, inflated.length - head.length);
             return inflated;
         } catch (IOException e) {
             if (isGzip(body)) {

@@ -185,6 +185,18 @@ class BodiesTest {
     }
 
     @Test
+    void aCompressedBodyIsWholeOnBothSidesOfTheSizeThatIsReadInOnePass() {
+        var channel = lab.channel("all::full", "'deserializerType': 'raw'");
+        for (int size : List.of((256 << 10) - 1, 256 << 10, (256 << 10) + 1, 1 << 20)) {
+            String text = "x".repeat(size - 1) + "!";
+            byte[] whole = gzip(text.getBytes(UTF_8));
+            assertThat(channel.read(whole).values()).containsEntry("all", text);
+            assertThat(channel.read(Arrays.copyOf(whole, whole.length - 1)).problem())
+                    .contains("truncated");
+        }
+    }
+
+    @Test
     void zlibIsLimitedAndVerified() {
         var channel = lab.channel("a:string", "");
         byte[] whole = zlib(ReaderLab.json("{'a': 1}").getBytes(UTF_8));

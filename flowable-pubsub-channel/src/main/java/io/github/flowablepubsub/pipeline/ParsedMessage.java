@@ -1,0 +1,65 @@
+package io.github.flowablepubsub.pipeline;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Incoming;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that has passed its channel's filter, and is parsed on first use. The steps of a delivery attempt share it,
+ * so that they parse the body only once. Confined to one thread.
+ */
+@Internal
+public final class ParsedMessage {
+
+    private final MessageReader reader;
+    private final EventDefinitions definitions;
+    private final RegisteredChannel channel;
+    private final Incoming message;
+
+    private @Nullable ReadResult result;
+
+    /** The value of {@link EventDefinitions#changes} before the message was read. */
+    private long changes;
+
+    ParsedMessage(MessageReader reader, EventDefinitions definitions, RegisteredChannel channel, Incoming message) {
+        this.reader = reader;
+        this.definitions = definitions;
+        this.channel = channel;
+        this.message = message;
+    }
+
+    public RegisteredChannel channel() {
+        return channel;
+    }
+
+    public Incoming incoming() {
+        return message;
+    }
+
+    /**
+     * Returns what {@link MessageReader#readUnfiltered} would return now. Reads the message again only if its event
+     * definition may have changed.
+     */
+    public ReadResult result() {
+        if (result == null || !isCurrent(result)) {
+            changes = definitions.changes();
+            result = reader.readUnfiltered(channel, message);
+        }
+        return result;
+    }
+
+    private boolean isCurrent(ReadResult known) {
+        if (!(known instanceof ReadResult.Events read) || !keepsEventKey(channel.config())) {
+            return false; // only reading the message finds its definition
+        }
+        read.events().forEach(definitions::modelOf); // counts a change, if there was one
+        return changes == definitions.changes();
+    }
+
+    /** Returns whether the channel's events have the key and tenant of the definition that they were read with. */
+    private static boolean keepsEventKey(ChannelConfig config) {
+        return config.eventTransformerDelegateExpression() == null && config.pipelineDelegateExpression() == null;
+    }
+}
