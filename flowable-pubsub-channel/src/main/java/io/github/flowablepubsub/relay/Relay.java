@@ -181,11 +181,12 @@ public final class Relay {
             TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE.toMillis());
             return;
         }
-        queue.awaitRefill(pass.backlogs(), sweepInterval);
         if (!pass.backlogs().isEmpty()) {
+            // Pause first, while the workers have the page. Afterwards they would run dry.
             TimeUnit.MILLISECONDS.sleep(
                     (pass.offered() >= LaneQueue.REFILL_BELOW ? BUSY_PAUSE : SLOW_PAUSE).toMillis());
         }
+        queue.awaitRefill(pass.backlogs(), sweepInterval);
     }
 
     private Sweep.Pass sweepOnce() {
