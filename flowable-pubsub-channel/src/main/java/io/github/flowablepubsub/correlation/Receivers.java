@@ -130,6 +130,23 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return found.stream().filter(each -> !isOverridden(each, found, event)).toList();
     }
 
+    /** Runs Flowable's search as a prepared statement if no tenant is involved, and leaves the other cases to Flowable. */
+    @Override
+    @SuppressWarnings("unchecked") // the statement's result map is that of event subscriptions
+    protected List<EventSubscription> findEventSubscriptions(
+            String scopeType, EventInstance event, Collection<CorrelationKey> keys) {
+        if (keys.isEmpty() || !Strings.isNullOrEmpty(event.getTenantId())) {
+            return super.findEventSubscriptions(scopeType, event, keys);
+        }
+        List<String> configurations =
+                keys.stream().map(CorrelationKey::getValue).toList();
+        return Context.getCommandContext()
+                .getSession(DbSqlSession.class)
+                .selectListWithRawParameter(
+                        EngineMapper.class.getName() + ".subscriptions",
+                        Map.of("event", event.getEventKey(), "scopeType", scopeType, "many", configurations));
+    }
+
     /**
      * Returns whether a unique start of the default tenant gives way to the tenant's own version of the definition.
      * Both would start the same instance, and Flowable's query returns both if the default tenant has a name.

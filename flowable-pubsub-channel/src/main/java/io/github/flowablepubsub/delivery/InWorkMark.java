@@ -23,6 +23,10 @@ final class InWorkMark {
         }
     }
 
+    boolean isSet() {
+        return unmarked != null;
+    }
+
     /**
      * Removes the mark by restoring the row's previous reason, on which its failure count depends. Call it under the
      * lane's lock, before the row is read.

@@ -11,6 +11,7 @@ import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxSession.Claim;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.RowChange;
 import java.time.Duration;
@@ -199,13 +200,14 @@ public final class InboxDelivery {
 
     private Next deliverNext(
             InboxSession session, RegisteredChannel channel, Lane lane, DeliveryAttempt attempt, Progress progress) {
-        if (!session.lock(lane)) {
-            return Next.in(LOCKED_ELSEWHERE);
-        }
-        progress.mark.remove(session);
         LaneOrder order = new LaneOrder(session, lane, channel);
-        InboxRow row = order.candidate();
-        if (row == null) {
+        Claim claim = progress.mark.isSet() || LaneOrder.holdsBackAcrossEvents(channel)
+                ? claimInSteps(session, lane, order, progress.mark)
+                : session.claim(lane);
+        InboxRow row = claim.row();
+        if (!claim.locked()) {
+            return Next.in(LOCKED_ELSEWHERE);
+        } else if (row == null) {
             return Next.EMPTY;
         } else if (order.isHeldBack(row) && !Rekeying.isDue(row)) {
             return holdBack(session, row);
@@ -239,6 +241,15 @@ public final class InboxDelivery {
             return leaveOpen(session, row);
         }
         return write(session, row, attempt, attempt.decide(session, row, outcome));
+    }
+
+    /** Claims a lane whose rows have to be updated between taking the lock and reading the next message. */
+    private static Claim claimInSteps(InboxSession session, Lane lane, LaneOrder order, InWorkMark mark) {
+        if (!session.lock(lane)) {
+            return Claim.NOT_LOCKED;
+        }
+        mark.remove(session);
+        return new Claim(true, order.candidate());
     }
 
     private static Next holdBack(InboxSession session, InboxRow row) {

@@ -135,6 +135,9 @@ public interface InboxMapper {
     @Nullable
     InboxRow oldestOpen(Lane lane);
 
+    /** Returns the results of {@link #lockLane} and {@link #oldestOpen} in one round trip. Only for PostgreSQL. */
+    List<List<?>> lockLaneAndOldestOpen(Lane lane);
+
     /** Reads one row of a lane if it is open, even while the channel is paused. Requires the lane's lock. */
     @Nullable
     InboxRow openRow(ChannelId channel, String orderKey, long id);
@@ -163,14 +166,17 @@ public interface InboxMapper {
     int unmark(Seen seen, @Nullable Reason reason);
 
     /**
-     * Updates a row unless it has changed since it was read, and returns the update count. No other statement finishes
-     * or parks a stored row, or makes it wait for a receiver. Call it through
+     * Updates a row unless it has changed since it was read, and returns the update count. Only this statement and {@link #markDelivered}
+     * finish or park a stored row, or make it wait for a receiver. Call it through
      * {@link InboxSession#change(InboxRow, RowChange)}, which also updates the dependent rows.
      *
      * @param attempts the new number of delivery attempts
      * @param by the operator who requested the change; null if it is automatic
      */
     int change(Seen seen, int attempts, RowChange change, @Nullable String by);
+
+    /** Does what {@link #change} does for the relay's {@link RowChange#delivered}, at less cost. */
+    int markDelivered(Seen seen, int attempts, Triggered triggered);
 
     record Delivered(Long id, String messageId, @Nullable OffsetDateTime finishedAt) {}
 

@@ -71,13 +71,41 @@ public final class InboxSession {
      *     before you retry, because storing messages of this lane blocks until then
      */
     public boolean lock(Lane lane) {
-        if (!inbox().lockLane(lane).isEmpty()) {
-            return true;
+        boolean locked = !inbox().lockLane(lane).isEmpty();
+        if (!locked) {
+            createIfMissing(lane);
         }
+        return locked;
+    }
+
+    private void createIfMissing(Lane lane) {
         if (inbox().existingLanes(lane.channel(), List.of(lane.orderKey())).isEmpty()) {
             inbox().createLanes(List.of(lane));
         }
-        return false;
+    }
+
+    /**
+     * The result of locking a lane and reading its next message.
+     *
+     * @param row null if the lane is not locked, has no open row, or its channel is paused
+     */
+    public record Claim(boolean locked, @Nullable InboxRow row) {
+        public static final Claim NOT_LOCKED = new Claim(false, null);
+    }
+
+    /** Locks a lane like {@link #lock}, and reads its oldest open row. On PostgreSQL that takes one round trip. */
+    public Claim claim(Lane lane) {
+        if (!"postgres".equals(session.getSqlSession().getConfiguration().getDatabaseId())) {
+            return lock(lane) ? new Claim(true, inbox().oldestOpen(lane)) : Claim.NOT_LOCKED;
+        }
+        List<List<?>> results = inbox().lockLaneAndOldestOpen(lane);
+        if (results.get(0).isEmpty()) {
+            createIfMissing(lane);
+            return Claim.NOT_LOCKED;
+        }
+        return new Claim(
+                true,
+                results.get(1).isEmpty() ? null : (InboxRow) results.get(1).get(0));
     }
 
     /**
@@ -119,7 +147,10 @@ public final class InboxSession {
             RowChange change,
             @Nullable String by) {
         requireTransition(seen.id(), seen.state(), change.state());
-        if (inbox().change(seen, attempts, change, by) != 1) {
+        int updated = by == null && change.isDelivered()
+                ? inbox().markDelivered(seen, attempts, change.triggered())
+                : inbox().change(seen, attempts, change, by);
+        if (updated != 1) {
             return false;
         }
         if (mayHaveWaited) {

@@ -42,6 +42,10 @@ public record RowChange(
         return new RowChange(MessageState.DONE, null, null, null, null, null, null, false, null, receivers);
     }
 
+    boolean isDelivered() {
+        return equals(delivered(triggered));
+    }
+
     /** Finishes a message that needs no delivery. */
     public static RowChange done(@Nullable Reason reason) {
         return of(MessageState.DONE, reason, null, null, null);

@@ -27,6 +27,14 @@
     <sql id="micros" databaseId="mysql">cast(unix_timestamp(${column}) * 1000000 as signed)</sql>
 
     <!--
+        Selects a timestamp for an OffsetDateTime, like "micros". PostgreSQL's driver reads the column exactly and in UTC,
+        and the server would prepare the conversion anew for each execution.
+    -->
+    <sql id="timestamp" databaseId="postgres">${column}</sql>
+    <sql id="timestamp" databaseId="h2"><include refid="pubsub.micros"/></sql>
+    <sql id="timestamp" databaseId="mysql"><include refid="pubsub.micros"/></sql>
+
+    <!--
         Converts microseconds since 1970 to a timestamp. H2 adds the days first, because it counts nanoseconds, which
         overflow in the year 2262. MySQL's and MariaDB's TIMESTAMP ends in January 2038, so the value is capped.
     -->

@@ -11,6 +11,15 @@
         where ID_ in (#{parameter.executionId,javaType=string}, #{parameter.processInstanceId,javaType=string})
     </select>
 
+    <!-- Flowable's search for an event without a tenant. Its own query takes longer to build than to run. -->
+    <select id="subscriptions" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues"
+            resultMap="org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntityImpl.eventSubscriptionResultMap">
+        select RES.* from ${prefix}ACT_RU_EVENT_SUBSCR RES
+        where RES.EVENT_TYPE_ = #{event} and RES.SCOPE_TYPE_ = #{scopeType}
+            and (RES.CONFIGURATION_ is null or RES.CONFIGURATION_ in (#{many}))
+        order by RES.ID_
+    </select>
+
     <select id="stillThere" resultType="int" flushCache="true">
         select count(*) from ${prefix}ACT_RU_EVENT_SUBSCR
         where ID_ = #{subscriptionId}

@@ -2,6 +2,9 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.InboxMapper">
 
+    <resultMap id="orderKey" type="string"/>
+    <resultMap id="row" type="io.github.flowablepubsub.store.InboxRow"/>
+
     <select id="known" resultType="io.github.flowablepubsub.store.InboxMapper$Known" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="pubsub.select"/> MESSAGE_ID_,
             <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_
@@ -137,11 +140,13 @@
         values (#{channel.key}, #{channel.tenantId}, #{orderKey})
     </insert>
 
-    <select id="lockLane" resultType="string" flushCache="true">
+    <sql id="lockLane">
         select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ = #{orderKey}
         for update skip locked
-    </select>
+    </sql>
+
+    <select id="lockLane" resultType="string" flushCache="true"><include refid="lockLane"/></select>
 
     <!--
         Reads an InboxRow. It is a separate statement after the lane's lock, so that it sees what the previous holder
@@ -155,16 +160,16 @@
                     'PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK')
                 then r.REASON_ end REASON_,
             r.ATTEMPTS_,
-            <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
-            <include refid="pubsub.micros"><property name="column" value="r.RECEIVED_AT_"/></include> RECEIVED_AT_,
-            <include refid="pubsub.micros"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
-            <include refid="pubsub.micros"><property name="column" value="r.EXPIRES_AT_"/></include> EXPIRES_AT_,
-            <include refid="pubsub.micros"><property name="column" value="r.FAILED_SINCE_"/></include> FAILED_SINCE_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.RECEIVED_AT_"/></include> RECEIVED_AT_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.EXPIRES_AT_"/></include> EXPIRES_AT_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.FAILED_SINCE_"/></include> FAILED_SINCE_,
             case when octet_length(r.PAYLOAD_) &lt;= 262144 then r.PAYLOAD_ end PAYLOAD_,
             case when octet_length(r.PAYLOAD_BYTES_) &lt;= 262144 then r.PAYLOAD_BYTES_ end PAYLOAD_BYTES_,
             r.ATTRIBUTES_, r.ORDERING_KEY_, r.CLEARED_,
-            <include refid="pubsub.micros"><property name="column" value="r.WAITING_SINCE_"/></include> WAITING_SINCE_,
-            <include refid="pubsub.micros"><property name="column" value="r.ALARMED_AT_"/></include> ALARMED_AT_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.WAITING_SINCE_"/></include> WAITING_SINCE_,
+            <include refid="pubsub.timestamp"><property name="column" value="r.ALARMED_AT_"/></include> ALARMED_AT_,
             case when (select a.ID_ from ${prefix}FLW_PUBSUB_INBOX a
                 where a.CHANNEL_KEY_ = #{channel.key} and a.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                     and a.STATE_ = 'WAITING' and a.ORDER_KEY_ = #{orderKey}
@@ -183,7 +188,7 @@
                 and m.PUBLISHED_AT_ >= r.PUBLISHED_AT_ and m.ID_ &lt;&gt; r.ID_
                 order by m.CHANNEL_KEY_, m.CHANNEL_TENANT_ID_, m.STATE_, m.ORDER_KEY_, m.PUBLISHED_AT_, m.ID_
                 limit 1) is null then 0 else 1 end MORE_,
-            <include refid="pubsub.clock"/> NOW_,
+            <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
         from ${prefix}FLW_PUBSUB_INBOX r
         where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
@@ -191,16 +196,24 @@
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
-    <select id="oldestOpen" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+    <sql id="oldestOpen">
         <include refid="rowOfLane"/>
             and r.STATE_ = 'OPEN'
             and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
                 where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
         limit 1
+    </sql>
+
+    <select id="oldestOpen" resultMap="row" flushCache="true"><include refid="oldestOpen"/></select>
+
+    <!-- Only for PostgreSQL, whose driver sends both statements at once. Each still gets its own snapshot. -->
+    <select id="lockLaneAndOldestOpen" resultMap="orderKey,row" flushCache="true">
+        <include refid="lockLane"/>;
+        <include refid="oldestOpen"/>
     </select>
 
-    <select id="openRow" resultType="io.github.flowablepubsub.store.InboxRow" flushCache="true">
+    <select id="openRow" resultMap="row" flushCache="true">
         <include refid="rowOfLane"/>
             and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
     </select>
@@ -258,6 +271,16 @@
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
             FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR}
                 else coalesce(#{by,jdbcType=VARCHAR}, FINISHED_BY_) end
+        where <include refid="asSeen"/>
+    </update>
+
+    <!-- What "change" writes for RowChange.delivered, with half the parameters and none of the conversions. -->
+    <update id="markDelivered">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+        set STATE_ = 'DONE', ATTEMPTS_ = #{attempts}, FINISHED_AT_ = current_timestamp(6),
+            INSTANCE_ID_ = #{triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
+            TRIGGERED_ = #{triggered.json,javaType=string,jdbcType=VARCHAR},
+            REASON_ = null, EXPIRES_AT_ = null, FAILED_SINCE_ = null, WAITING_SINCE_ = null, ALARMED_AT_ = null
         where <include refid="asSeen"/>
     </update>
 

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.InboxSession.Claim;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,70 @@ interface LaneContract {
                 .isEmpty();
         bench().call(session -> session.inbox().createLanes(List.of(new Lane(channel, "gone"))));
         assertThat(lock(channel, "gone")).containsExactly("gone");
+    }
+
+    @Test
+    default void aClaimHoldsItsLaneAndOnlyTheHolderGetsTheRow() throws Exception {
+        ChannelId channel = bench().newChannel();
+        store(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "key"));
+        Lane lane = new Lane(channel, "key");
+        CountDownLatch claimed = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        Future<Boolean> holder = bench().callElsewhere(session -> {
+            InboxRow row = session.claim(lane).row();
+            claimed.countDown();
+            StoreContract.await(release);
+            return session.change(row, RowChange.delivered(Triggered.NONE));
+        });
+        StoreContract.await(claimed);
+        try {
+            assertThat(claim(lane)).isEqualTo(Claim.NOT_LOCKED);
+        } finally {
+            release.countDown();
+        }
+        assertThat(holder.get(20, TimeUnit.SECONDS)).isTrue();
+        InboxRow next = claim(lane).row();
+        assertThat(next.messageId()).isEqualTo("2");
+        assertThat(next.publishedAt()).isEqualTo(InboxBench.NOON);
+    }
+
+    @Test
+    default void aClaimCreatesAMissingLaneForTheNextOne() {
+        Lane lane = new Lane(bench().newChannel(), "gone");
+        assertThat(claim(lane)).isEqualTo(Claim.NOT_LOCKED);
+        assertThat(claim(lane)).isEqualTo(new Claim(true, null));
+    }
+
+    private Claim claim(Lane lane) {
+        return bench().call(session -> session.claim(lane));
+    }
+
+    @Test
+    default void markingARowDeliveredWritesWhatTheGeneralChangeWrites() {
+        ChannelId channel = bench().newChannel();
+        long general = bench().stored(channel, "1", "general", "event");
+        long marked = bench().stored(channel, "2", "marked", "event");
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set REASON_ = 'IN_WORK', LAST_ERROR_ = 'earlier', FINISHED_BY_ = 'anna',"
+                        + " EXPIRES_AT_ = RECEIVED_AT_, FAILED_SINCE_ = RECEIVED_AT_, WAITING_SINCE_ = RECEIVED_AT_,"
+                        + " ALARMED_AT_ = RECEIVED_AT_ where CHANNEL_KEY_ = '" + channel.key() + "'");
+        Triggered triggered = new Triggered(List.of(new Triggered.Receiver("instance", "activity")));
+        InboxRow row = bench().head(channel, "marked");
+        Function<InboxSession, Integer> mark = session -> session.inbox().markDelivered(row.seen(), 1, triggered);
+
+        assertThat(change(general, 0, RowChange.delivered(triggered))).isEqualTo(1);
+        assertThat(bench().call(mark)).isEqualTo(1);
+
+        assertThat(bench().call(mark)).as("twice").isZero();
+        assertThat(bench().row(marked).state()).isEqualTo("DONE");
+        String columns = "STATE_ REASON_ ATTEMPTS_ EXPIRES_AT_ FAILED_SINCE_ LAST_ERROR_ INSTANCE_ID_ TRIGGERED_"
+                + " WAITING_SINCE_ ALARMED_AT_ FINISHED_BY_";
+        for (String column : columns.split(" ", -1)) {
+            String query = "select " + column + " from FLW_PUBSUB_INBOX where FINISHED_AT_ is not null and ID_ = ";
+            assertThat(bench().database.strings(query + marked))
+                    .as(column)
+                    .isEqualTo(bench().database.strings(query + general));
+        }
     }
 
     private List<String> lock(ChannelId channel, String key) {

@@ -12,6 +12,7 @@ import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
+import org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntityImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,9 +50,11 @@ class MappersTest {
         Configuration configuration = new Configuration();
         configuration.setDatabaseId(database);
         configuration.getVariables().setProperty("prefix", "");
-        String engines = ExecutionEntityImpl.class.getName() + ".executionResultMap";
-        configuration.addResultMap(
-                new ResultMap.Builder(configuration, engines, ExecutionEntityImpl.class, List.of()).build());
+        for (String engines : List.of(
+                ExecutionEntityImpl.class.getName() + ".executionResultMap",
+                EventSubscriptionEntityImpl.class.getName() + ".eventSubscriptionResultMap")) {
+            configuration.addResultMap(new ResultMap.Builder(configuration, engines, Object.class, List.of()).build());
+        }
         InboxTransactions.registerMappers(new DefaultSqlSessionFactory(configuration));
         InboxTransactions.registerMappers(new DefaultSqlSessionFactory(configuration));
         return configuration;
