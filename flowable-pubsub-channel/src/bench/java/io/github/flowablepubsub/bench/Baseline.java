@@ -32,14 +32,8 @@ final class Baseline {
             return;
         }
         System.out.println("\n#### baseline " + jar.getFileName());
-        run(benchmark, earlier);
+        Jvm.run(benchmark, earlier);
         System.out.println("\n#### this build");
-        run(benchmark, current);
-    }
-
-    private static void run(String benchmark, List<String> classPath) throws IOException, InterruptedException {
-        if (Jvm.of(benchmark, classPath, Bench.class).inheritIO().start().waitFor() != 0) {
-            throw new IllegalStateException(benchmark + " failed");
-        }
+        Jvm.run(benchmark, current);
     }
 }

@@ -63,13 +63,18 @@ public final class Bench {
             String baseline = System.getProperty("bench.baseline");
             if (baseline != null) {
                 Baseline.compare(name, Path.of(baseline));
-                continue;
+            } else if (Jvm.isMavens()) {
+                Jvm.run(name, Jvm.classPath()); // Maven's JVM runs without the optimizing compiler
+            } else {
+                run(program);
             }
-            try (Postgres server = Postgres.start()) {
-                System.out.println(Environment.describe(server));
-                Report report = program.run(server);
-                System.out.println(report.text());
-            }
+        }
+    }
+
+    private static void run(Program program) throws Exception {
+        try (Postgres server = Postgres.start()) {
+            System.out.println(Environment.describe(server));
+            System.out.println(program.run(server).text());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.bench;
 
 import java.io.File;
+import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -22,6 +23,17 @@ final class Jvm {
             entries.add(Path.of(url.toURI()).toString());
         }
         return entries;
+    }
+
+    static boolean isMavens() {
+        return Jvm.class.getClassLoader() instanceof URLClassLoader;
+    }
+
+    /** Runs a benchmark in a new JVM, and waits for it. */
+    static void run(String benchmark, List<String> classPath) throws IOException, InterruptedException {
+        if (of(benchmark, classPath, Bench.class).inheritIO().start().waitFor() != 0) {
+            throw new IllegalStateException(benchmark + " failed");
+        }
     }
 
     static ProcessBuilder of(String benchmark, List<String> classPath, Class<?> main, String... arguments) {

@@ -23,6 +23,8 @@ final class OrderedBench {
         if (nodes == 1) {
             sides.add(new TransactionOutboxSide(true));
         }
+        List<String> wanted = Settings.names("others", List.of(""));
+        sides.removeIf(side -> !(side instanceof OurRelay) && wanted.stream().noneMatch(side.name()::startsWith));
         return sides;
     }
 
@@ -31,6 +33,7 @@ final class OrderedBench {
         int rounds = Settings.number("rounds", 3);
         int threads = Settings.number("threads", 4);
         List<String> keys = Messages.mixed(rows / PER_KEY, PER_KEY);
+        List<String> warmUp = Messages.mixed(RelayBench.WARM_UP / PER_KEY, PER_KEY);
         Report report = new Report(
                 Stats.text(
                         "ordered relay of %d rows, %d per key, %d threads a node, nothing delivered",
@@ -49,7 +52,7 @@ final class OrderedBench {
             Map<Side, List<Side.Run>> runs = new LinkedHashMap<>();
             for (int round = 0; round <= rounds; round++) {
                 for (Side side : sides) {
-                    List<String> sample = round == 0 ? keys.subList(0, keys.size() / 4) : keys; // warms up
+                    List<String> sample = round == 0 ? warmUp : keys;
                     Db db = server.create();
                     Side.Run run = side.run(db, nodes, threads, sample);
                     server.drop(db);
