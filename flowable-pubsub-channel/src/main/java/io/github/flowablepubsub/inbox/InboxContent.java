@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record InboxContent(@Nullable String text, byte @Nullable [] bytes, String attributes) {
 
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+    private static final TypeToken<Map<String, String>> ATTRIBUTES = new TypeToken<>() {};
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     /**
@@ -62,7 +63,7 @@ public record InboxContent(@Nullable String text, byte @Nullable [] bytes, Strin
 
     /** Parses the Pub/Sub attributes into a map; empty if their column was emptied by SQL. */
     public Map<String, String> attributeMap() {
-        Map<String, String> map = GSON.fromJson(attributes, new TypeToken<>() {});
+        Map<String, String> map = GSON.fromJson(attributes, ATTRIBUTES);
         return map == null ? Map.of() : map;
     }
 
