@@ -16,7 +16,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
-import io.github.flowablepubsub.modelcheck.Shop;
+import io.github.flowablepubsub.modelcheck.SharedShop;
 import io.github.flowablepubsub.server.ModelAssertions;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,29 +33,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the models are checked, and what becomes of the findings. */
-class ModelCheckTest {
+class ModelCheckTest extends SharedShop {
 
     private static final String PAYMENTS = fixed("paid", "");
     private static final String PAID = event("paid");
     private static final String CORRECT = order(waitFor("wait", "paid", BY_ORDER));
     private static final String UNCORRELATED = order(waitFor("wait", "paid", ""));
-
-    private static Shop shop;
-
-    @BeforeAll
-    static void startEngine() {
-        shop = new Shop();
-    }
-
-    @AfterEach
-    void undeploy() {
-        shop.undeployAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        shop.close();
-    }
 
     private final LogLines log = new LogLines();
     private Instant now = Instant.EPOCH;

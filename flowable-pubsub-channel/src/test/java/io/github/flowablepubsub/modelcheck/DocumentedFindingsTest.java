@@ -15,31 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The wrong snippet of each code in docs/model-check.md has that finding, and the right one has none. */
-class DocumentedFindingsTest {
-
-    private static Shop shop;
-
-    @BeforeAll
-    static void startEngine() {
-        shop = new Shop();
-    }
-
-    @AfterEach
-    void undeploy() {
-        shop.undeployAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        shop.close();
-    }
+class DocumentedFindingsTest extends SharedShop {
 
     @ParameterizedTest
     @EnumSource

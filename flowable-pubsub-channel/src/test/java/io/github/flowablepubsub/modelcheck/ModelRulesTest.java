@@ -20,15 +20,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each rule on deployed files: what it finds, and the similar files that it must accept. */
-class ModelRulesTest {
+class ModelRulesTest extends SharedShop {
 
     private static final String PAID = event("paid");
     private static final String PAYMENTS = fixed("paid", "");
@@ -44,23 +41,6 @@ class ModelRulesTest {
             """
             {'key': 'paid', 'payload': [{'name': 'orderId', 'type': 'string', 'correlationParameter': true},
               {'name': 'region', 'type': 'string', 'correlationParameter': true}]}""");
-
-    private static Shop shop;
-
-    @BeforeAll
-    static void startEngine() {
-        shop = new Shop();
-    }
-
-    @AfterEach
-    void undeploy() {
-        shop.undeployAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        shop.close();
-    }
 
     /** Files, the findings as {@code CODE:element} separated by spaces, and a text that one of them has. */
     record Case(String name, String found, String says, List<String> files) {
