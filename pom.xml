@@ -77,6 +77,8 @@
          sizes spare it cleaning up. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</tests.jvm>
     <lint.newer-jdk/>
+    <!-- Further options for Error Prone. -->
+    <lint.options/>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.12.12</nullaway.version>
     <palantir-java-format.version>2.71.0</palantir-java-format.version>
@@ -223,7 +225,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile${lint.newer-jdk}</arg>
               <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.github.flowablepubsub -XepOpt:NullAway:JSpecifyMode=false</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.github.flowablepubsub -XepOpt:NullAway:JSpecifyMode=false ${lint.options}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -253,7 +255,7 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xlint:all,-processing,-serial,-classfile${lint.newer-jdk}</arg>
                   <arg>-Werror</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:OFF ${lint.options}</arg>
                 </compilerArgs>
               </configuration>
             </execution>

@@ -48,6 +48,7 @@ import org.springframework.security.provisioning.UserDetailsManager;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("once")
 class OperatorTasksTest {
 
     private static final int ORDERS = 30;

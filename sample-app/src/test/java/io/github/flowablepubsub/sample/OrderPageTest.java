@@ -43,6 +43,7 @@ import org.springframework.core.io.ClassPathResource;
 /** The order page in a browser, for a shop whose orders start by an event and call a shipping process. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
+@Tag("once")
 class OrderPageTest {
 
     private static final String MARKUP = "<img src=x onerror=window.hacked=1>&amp;";
