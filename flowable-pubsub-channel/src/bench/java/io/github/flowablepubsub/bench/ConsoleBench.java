@@ -7,7 +7,6 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
-import java.lang.management.ManagementFactory;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,7 +24,7 @@ final class ConsoleBench {
     /** PostgreSQL switches to generic plans after ten runs. */
     private static final int WARM_UP = 10;
 
-    private static final int RUNS = 3;
+    private static final int RUNS = 5;
 
     private final PubSubInboxService inbox;
     private final Db db;
@@ -34,15 +33,13 @@ final class ConsoleBench {
     ConsoleBench(PubSubInboxService inbox, Db db, String title) {
         this.inbox = inbox;
         this.db = db;
-        this.report = new Report(title, "view", "found", "ms", "CPU ms");
+        this.report = new Report(title, "view", "found", "ms");
     }
 
     static Report run(Postgres server) throws Exception {
         int instances = Settings.number("instances", 200_000);
         int rows = Settings.number("rows", 2_000_000);
         Db db = server.create();
-        // Parallel workers would escape the measurement of CPU time.
-        db.sql("alter database " + db.source().getDatabaseName() + " set max_parallel_workers_per_gather = 0");
         try (Node node = start(db)) {
             ConsoleData.fill(db, instances, rows);
             String title = instances + " waiting instances, " + rows + " finished rows; median once warm";
@@ -70,12 +67,17 @@ final class ConsoleBench {
         });
         measureWaits();
         measureMessages();
+        String instance = ConsoleData.instanceId(db, 4711);
+        measure("order page", () -> {
+            inbox.diagram(instance);
+            inbox.progress(instance).orElseThrow();
+            return inbox.search(instance).entries().size();
+        });
         measure("audit trail", () -> inbox.auditOperations(Long.MAX_VALUE, 100).size());
         long bulk = db.number("select min(ID_) from FLW_PUBSUB_AUDIT where DETAIL_ like 'new bulk%'");
         measure("audit trail of a bulk operation", () -> inbox.auditOf(bulk, Long.MAX_VALUE, 100)
                 .size());
-        for (String text :
-                List.of("A-4711", "a-4711", "a-", "order 4711", "m4711", ConsoleData.instanceId(db, 4711), "unknown")) {
+        for (String text : List.of("A-4711", "a-4711", "a-", "order 4711", "m4711", instance, "unknown")) {
             measure("search " + text, () -> {
                 Timeline found = inbox.search(text);
                 return (long) found.entries().size()
@@ -86,7 +88,7 @@ final class ConsoleBench {
         return report;
     }
 
-    private void measureWaits() throws SQLException {
+    private void measureWaits() {
         measure("waiting instances", () -> waits(Waits.Filter.ALL, null));
         String second = inbox.waiting(PAGE).next();
         measure("waiting instances, next page", () -> waits(Waits.Filter.ALL, second));
@@ -134,39 +136,20 @@ final class ConsoleBench {
         return inbox.count(filter).stream().mapToLong(count -> count.messages()).sum();
     }
 
-    private void measure(String view, LongSupplier requests) throws SQLException {
+    private void measure(String view, LongSupplier requests) {
         for (int i = 0; i < WARM_UP; i++) {
             var unused = requests.getAsLong();
         }
         long[] nanos = new long[RUNS];
         long found = 0;
-        List<ProcessHandle> backends = backends();
-        long cpu = cpuNanos(backends);
+
         for (int i = 0; i < RUNS; i++) {
             long begin = System.nanoTime();
             found = requests.getAsLong();
             nanos[i] = System.nanoTime() - begin;
         }
-        cpu = cpuNanos(backends) - cpu;
+
         Arrays.sort(nanos);
-        report.row(view, found, nanos[RUNS / 2] / 1_000_000, cpu / RUNS / 1_000_000);
-    }
-
-    private List<ProcessHandle> backends() throws SQLException {
-        String ids = db.text(
-                "select string_agg(pid::text, ',') from pg_stat_activity"
-                        + " where datname = current_database() and backend_type = 'client backend' and pid <> pg_backend_pid()");
-        return Arrays.stream(ids.split(",", -1))
-                .flatMap(id -> ProcessHandle.of(Long.parseLong(id)).stream())
-                .toList();
-    }
-
-    /** Returns the CPU time of this thread and of the database, which other load on the machine hardly changes. */
-    private static long cpuNanos(List<ProcessHandle> backends) {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()
-                + backends.stream()
-                        .flatMap(backend -> backend.info().totalCpuDuration().stream())
-                        .mapToLong(Duration::toNanos)
-                        .sum();
+        report.row(view, found, nanos[RUNS / 2] / 1_000_000);
     }
 }
