@@ -70,8 +70,8 @@ final class ConsoleBench {
         String instance = ConsoleData.instanceId(db, 4711);
         measure("order page", () -> {
             inbox.diagram(instance);
-            inbox.progress(instance).orElseThrow();
-            return inbox.search(instance).entries().size();
+            inbox.search(instance);
+            return inbox.progress(instance).isPresent() ? 1 : 0;
         });
         measure("audit trail", () -> inbox.auditOperations(Long.MAX_VALUE, 100).size());
         long bulk = db.number("select min(ID_) from FLW_PUBSUB_AUDIT where DETAIL_ like 'new bulk%'");
