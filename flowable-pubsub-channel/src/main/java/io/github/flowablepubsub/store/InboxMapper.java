@@ -166,8 +166,8 @@ public interface InboxMapper {
     int unmark(Seen seen, @Nullable Reason reason);
 
     /**
-     * Updates a row unless it has changed since it was read, and returns the update count. Only this statement and {@link #markDelivered}
-     * finish or park a stored row, or make it wait for a receiver. Call it through
+     * Updates a row unless it has changed since it was read, and returns the update count. Only this statement and
+     * {@link #markDelivered} finish or park a stored row, or make it wait for a receiver. Call it through
      * {@link InboxSession#change(InboxRow, RowChange)}, which also updates the dependent rows.
      *
      * @param attempts the new number of delivery attempts

@@ -103,9 +103,8 @@ public final class InboxSession {
             createIfMissing(lane);
             return Claim.NOT_LOCKED;
         }
-        return new Claim(
-                true,
-                results.get(1).isEmpty() ? null : (InboxRow) results.get(1).get(0));
+        List<?> rows = results.get(1);
+        return new Claim(true, rows.isEmpty() ? null : (InboxRow) rows.get(0));
     }
 
     /**

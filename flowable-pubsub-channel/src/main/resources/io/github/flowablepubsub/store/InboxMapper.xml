@@ -151,7 +151,8 @@
     <!--
         Reads an InboxRow. It is a separate statement after the lane's lock, so that it sees what the previous holder
         committed. The subqueries use "order by ... limit 1", because for "exists" PostgreSQL's generic plan scans the
-        table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY.
+        table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY. NEXT_ATTEMPT_ is read as "asSeen"
+        compares it, so that a value which the update would refuse fails before any process step runs.
     -->
     <sql id="rowOfLane">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
@@ -162,7 +163,7 @@
             r.ATTEMPTS_,
             <include refid="pubsub.timestamp"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
             <include refid="pubsub.timestamp"><property name="column" value="r.RECEIVED_AT_"/></include> RECEIVED_AT_,
-            <include refid="pubsub.timestamp"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+            <include refid="pubsub.micros"><property name="column" value="r.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
             <include refid="pubsub.timestamp"><property name="column" value="r.EXPIRES_AT_"/></include> EXPIRES_AT_,
             <include refid="pubsub.timestamp"><property name="column" value="r.FAILED_SINCE_"/></include> FAILED_SINCE_,
             case when octet_length(r.PAYLOAD_) &lt;= 262144 then r.PAYLOAD_ end PAYLOAD_,
