@@ -40,7 +40,7 @@ final class TokenPaths {
         }
         Set<FlowNode> reached = waitingAt(node);
         if (node instanceof EventGateway) {
-            reached.addAll(successors(node)); // each of its events is subscribed
+            reached.addAll(successors(node)); // an event gateway waits for all its events at once
         } else if (!Assignments.mayChange(node, variables)) {
             reached.addAll(alwaysAfter(node));
         }

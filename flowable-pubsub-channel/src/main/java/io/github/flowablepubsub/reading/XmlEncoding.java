@@ -19,7 +19,7 @@ final class XmlEncoding {
     private static final Pattern CHARSET_PARAMETER = Pattern.compile("(?i);\\s*charset=\"?([\\w.-]+)");
     private static final int MAX_DECLARATION = 200;
 
-    /** From here on, UTF-8 has three bytes for a character, which text in a one-byte encoding does not form by chance. */
+    /** The first code point with three bytes in UTF-8. Text in a one-byte encoding does not form one by chance. */
     private static final int THREE_BYTES = 0x800;
 
     private XmlEncoding() {}
