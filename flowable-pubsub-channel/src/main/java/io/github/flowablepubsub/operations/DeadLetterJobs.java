@@ -13,11 +13,13 @@ import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.OperatorMapper.ParkedRow;
+import io.github.flowablepubsub.store.OperatorMapper.ParkedOrJob;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
 import io.github.flowablepubsub.support.Threads;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -261,19 +263,22 @@ public final class DeadLetterJobs {
      * over.
      */
     private long compare(InboxTransactions transactions, long after) {
-        List<ParkedRow> rows = transactions.call(session -> session.operators().parked(after, PAGE));
-        List<Long> jobs = transactions
-                .call(session ->
-                        session.engine().deadLetterJobs(correlationId(after), correlationId(Long.MAX_VALUE), PAGE))
-                .stream()
-                .map(id -> Long.parseLong(id.substring(PREFIX.length())))
-                .toList();
+        List<ParkedOrJob> pages = transactions.call(session ->
+                session.operators().parkedAndJobs(after, correlationId(after), correlationId(Long.MAX_VALUE), PAGE));
+        List<ParkedOrJob> rows = new ArrayList<>();
+        List<Long> jobs = new ArrayList<>();
+        for (ParkedOrJob found : pages) {
+            String job = found.job();
+            if (job == null) {
+                rows.add(found);
+            } else {
+                jobs.add(Long.parseLong(job.substring(PREFIX.length())));
+            }
+        }
         // Rows and jobs are paged separately, so compare only up to the id that both pages cover.
-        long end = Math.min(
-                rows.size() < PAGE ? Long.MAX_VALUE : rows.get(PAGE - 1).id(),
-                jobs.size() < PAGE ? Long.MAX_VALUE : jobs.get(PAGE - 1));
+        long end = Math.min(endOfPage(rows.stream().map(ParkedOrJob::id).toList()), endOfPage(jobs));
         Set<Long> differing = new TreeSet<>(jobs);
-        for (ParkedRow row : rows) {
+        for (ParkedOrJob row : rows) {
             if (!differing.remove(row.id()) && wantsJob(row.channel(), row.eventKey())) {
                 differing.add(row.id());
             }
@@ -286,6 +291,10 @@ public final class DeadLetterJobs {
             }
         }
         return end == Long.MAX_VALUE ? 0 : end;
+    }
+
+    private static long endOfPage(List<Long> ids) {
+        return ids.size() < PAGE ? Long.MAX_VALUE : Collections.max(ids);
     }
 
     /**

@@ -125,9 +125,6 @@ public interface EngineMapper {
 
     // ---- dead-letter jobs of parked messages; these statements never wait for a lock
 
-    /** Reads a page of the correlation ids of dead-letter jobs, in ascending order. Each id encodes an inbox row id. */
-    List<String> deadLetterJobs(String after, String last, int limit);
-
     /** Locks a dead-letter job and returns its id; null if it does not exist or is locked elsewhere. */
     @Nullable
     String lockDeadLetterJob(String correlationId);

@@ -73,15 +73,23 @@ public interface OperatorMapper {
 
     // ---- comparing parked messages with the engine's dead-letter jobs, see EngineMapper
 
-    /** A parked row, with the channel and event key that select its policy. */
-    record ParkedRow(Long id, String channelKey, String channelTenantId, @Nullable String eventKey) {
+    /**
+     * Either a parked row, with the channel and event key that select its policy, or a dead-letter job.
+     *
+     * @param job null for a row; else the job's correlation id, and the other components mean nothing
+     */
+    record ParkedOrJob(
+            Long id, String channelKey, String channelTenantId, @Nullable String eventKey, @Nullable String job) {
         public ChannelId channel() {
             return new ChannelId(channelKey, channelTenantId);
         }
     }
 
-    /** Reads a page of parked rows in id order. */
-    List<ParkedRow> parked(long after, int limit);
+    /**
+     * Reads the next page of parked rows by id, and that of dead-letter jobs by correlation id, in no particular order.
+     * It is one statement because every node runs it every few seconds, also when idle.
+     */
+    List<ParkedOrJob> parkedAndJobs(long afterRow, String afterJob, String lastJob, int limit);
 
     /** Locks a parked row and returns its id; null if it is not parked or is locked elsewhere. */
     @Nullable

@@ -141,12 +141,6 @@
             and d.SUSPENSION_STATE_ = 1
     </select>
 
-    <select id="deadLetterJobs" resultType="string" flushCache="true">
-        select CORRELATION_ID_ from ${prefix}ACT_RU_DEADLETTER_JOB
-        where CORRELATION_ID_ > #{after} and CORRELATION_ID_ &lt;= #{last}
-        order by CORRELATION_ID_ limit #{limit}
-    </select>
-
     <select id="lockDeadLetterJob" resultType="string" flushCache="true">
         select ID_ from ${prefix}ACT_RU_DEADLETTER_JOB where CORRELATION_ID_ = #{correlationId} for update skip locked
     </select>

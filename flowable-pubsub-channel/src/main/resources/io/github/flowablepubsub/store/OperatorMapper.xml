@@ -174,10 +174,16 @@
         order by b.PUBLISHED_AT_, b.ID_ limit 1
     </select>
 
-    <select id="parked" resultType="io.github.flowablepubsub.store.OperatorMapper$ParkedRow" flushCache="true">
-        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/>
-        where STATE_ = 'PARKED' and ID_ > #{after}
-        order by STATE_, ID_ limit #{limit}
+    <select id="parkedAndJobs" resultType="io.github.flowablepubsub.store.OperatorMapper$ParkedOrJob" flushCache="true">
+        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_, null JOB_ from (
+            select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/>
+            where STATE_ = 'PARKED' and ID_ > #{afterRow}
+            order by STATE_, ID_ limit #{limit}) parked
+        union all
+        select 0, '', '', null, CORRELATION_ID_ from (
+            select CORRELATION_ID_ from ${prefix}ACT_RU_DEADLETTER_JOB
+            where CORRELATION_ID_ > #{afterJob} and CORRELATION_ID_ &lt;= #{lastJob}
+            order by CORRELATION_ID_ limit #{limit}) jobs
     </select>
 
     <select id="lockParked" resultType="long" flushCache="true">

@@ -245,6 +245,27 @@ abstract class DeadLetterJobsContract {
         Lab.eventually("none has one", () -> lab().database.count("ACT_RU_DEADLETTER_JOB", jobsOfThem) == 0);
     }
 
+    @Test
+    void aRowBehindAFullPageOfParkedOnesIsComparedToo() {
+        InboxTable.Row first = parked("ohne", "seite");
+        for (int doubling = 0; doubling < 10; doubling++) {
+            lab().inbox
+                    .sql(
+                            "insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, ORDER_KEY_, STATE_, ATTEMPTS_,"
+                                    + " ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) select CHANNEL_KEY_, concat(MESSAGE_ID_, '."
+                                    + doubling
+                                    + "'), BODY_HASH_, 'seite', STATE_, 1, '{}', PUBLISHED_AT_, RECEIVED_AT_ from FLW_PUBSUB_INBOX"
+                                    + " where ORDER_KEY_ = 'seite' or ID_ = " + first.id());
+        }
+        InboxTable.Row behind = parked("sofort", "naechsteSeite");
+
+        sql("delete from ACT_RU_DEADLETTER_JOB where HANDLER_CFG_ = '" + behind.id() + "'");
+
+        jobs().awaitDeadLetter(behind.id());
+        assertThat(lab().inbox.sql("delete from FLW_PUBSUB_INBOX where ORDER_KEY_ = 'seite' or ID_ = " + first.id()))
+                .isEqualTo(1024);
+    }
+
     /** On MariaDB a wait for its lock would take 50 seconds. */
     @Test
     void aJobThatAnotherTransactionHoldsDoesNotKeepOthersWaiting() {

@@ -115,7 +115,12 @@ abstract class PlanContract {
         StatementCost cost = new StatementCost(bench());
         DueFrom from = new DueFrom(channel, DueContract.LONG_AGO);
         Lane free = new Lane(channel, "free");
-        costs.put("a page of the parked", cost.of(OperatorMapper.class, "parked", Map.of("after", 0L, "limit", FEW)));
+        costs.put(
+                "a page of the parked",
+                cost.of(
+                        OperatorMapper.class,
+                        "parkedAndJobs",
+                        Map.of("afterRow", 0L, "afterJob", "a", "lastJob", "z", "limit", FEW)));
         measureLooks(costs, cost);
         measureState(costs, cost);
         costs.put(
