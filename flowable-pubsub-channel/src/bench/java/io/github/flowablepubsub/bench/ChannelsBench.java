@@ -4,6 +4,7 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.crash.TcpProxy;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What many idle channels cost, after each has had a message. */
@@ -13,7 +14,7 @@ final class ChannelsBench {
     static Report run(Postgres server) throws Exception {
         int count = Settings.number("channels", 50);
         Report report = new Report(
-                count + " idle channels", "threads of the JVM", "Pub/Sub connections", "statements a minute");
+                count + " idle channels", "the plugin's threads", "Pub/Sub connections", "statements a minute");
         try (Scenario scenario = new Scenario(server);
                 TcpProxy proxy = new TcpProxy(scenario.pubsub.port())) {
             Node node = scenario.addNode(
@@ -26,16 +27,24 @@ final class ChannelsBench {
             Thread.sleep(65_000); // what follows a deployment is over
             scenario.counting.on(true);
             Thread.sleep(60_000);
-            long statements = scenario.counting.counts().entrySet().stream()
-                    .filter(calls -> !calls.getKey().matches("commit|rollback"))
+            Map<String, Long> calls = scenario.counting.counts();
+            calls.keySet().removeAll(List.of("commit", "rollback"));
+            calls.forEach((sql, times) -> report.note(times + " x " + Counting.shortened(sql)));
+            long statements = calls.values().stream().mapToLong(Long::longValue).sum();
+            Map<String, Long> threads = threadsByName();
+            long ours = threads.entrySet().stream()
+                    .filter(named -> named.getKey().matches("pubsub-(?!server).*"))
                     .mapToLong(Map.Entry::getValue)
                     .sum();
-            Map<Boolean, Long> threads = Thread.getAllStackTraces().keySet().stream()
-                    .collect(Collectors.partitioningBy(
-                            thread -> thread.getName().equals("proxy"), Collectors.counting()));
             // The proxy has two threads for each connection.
-            report.row(threads.get(false), threads.get(true) / 2, statements);
+            report.row(ours, threads.getOrDefault("proxy", 0L) / 2, statements);
+            return report.note("All threads of the JVM: " + threads);
         }
-        return report.note("The threads include those of Flowable and of the Pub/Sub test server.");
+    }
+
+    private static Map<String, Long> threadsByName() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .collect(Collectors.groupingBy(
+                        thread -> thread.getName().replaceAll("\\d+", "N"), TreeMap::new, Collectors.counting()));
     }
 }
