@@ -38,6 +38,8 @@ final class DatabaseServers implements AutoCloseable {
                 .setBaseDir(directory.resolve("base").toFile())
                 .setDataDir(directory.resolve("data").toFile())
                 .addArg("--bind-address=127.0.0.1")
+                // Otherwise it first generates a TLS key, which can take a minute.
+                .addArg("--skip-ssl")
                 .addArg("--user=" + System.getProperty("user.name"))
                 .build());
         try {

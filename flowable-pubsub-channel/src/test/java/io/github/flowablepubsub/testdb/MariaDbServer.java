@@ -37,6 +37,8 @@ final class MariaDbServer {
                     .addArg("--init-file=" + init)
                     .addArg("--bind-address=127.0.0.1")
                     .addArg("--max-connections=200")
+                    // Otherwise it first generates a TLS key, which can take a minute.
+                    .addArg("--skip-ssl")
                     // The server's own default; the library would take 64 MB, and hide what apps run into.
                     .addArg("--max_allowed_packet=16M");
             if (System.getProperty("user.name").equals("root")) {

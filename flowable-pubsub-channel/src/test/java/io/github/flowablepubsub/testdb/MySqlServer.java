@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A MySQL server with its own defaults, from the program that {@code MYSQLD} names or else from the {@code PATH}. */
+/** A MySQL server that commits durably, from the program that {@code MYSQLD} names or else from the {@code PATH}. */
 final class MySqlServer {
 
     static final Optional<Path> PROGRAM = find();
@@ -39,6 +39,10 @@ final class MySqlServer {
                 directory,
                 "--bind-address=127.0.0.1",
                 "--mysqlx=OFF",
+                // These cost processor time and change no result: TLS, instrumentation, and spinning log writers.
+                "--tls-version=",
+                "--performance-schema=OFF",
+                "--innodb-log-writer-threads=OFF",
                 "--port=" + port,
                 "--socket=" + directory.resolve("socket"),
                 "--init-file=" + init,
