@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +51,7 @@ final class ChannelConsumer {
 
     private final AtomicInteger outstanding = new AtomicInteger();
 
-    /** Set while a check runs, and until the start, so that no check pulls from a subscription that is still being created. */
+    /** Set while a check is scheduled or runs, and until the start, so that no check pulls from a subscription that is still being created. */
     private final AtomicBoolean checking = new AtomicBoolean(true);
 
     /**
@@ -103,15 +104,16 @@ final class ChannelConsumer {
     void start() {
         pull.connections().autoCreate().subscription(subscription);
         checking.set(false);
-        requestCheck();
+        requestCheck(Duration.ZERO);
         checkSubscription(channel);
     }
 
-    /** Checks the subscriber on a scheduler thread, unless the previous check still runs. */
-    void requestCheck() {
+    /** Checks the subscriber on a scheduler thread after the delay, unless the previous check has not ended. */
+    void requestCheck(Duration delay) {
         if (condition.state() != State.STOPPED && checking.compareAndSet(false, true)) {
             try {
-                context.scheduler().execute(Threads.surviving(this::runCheck));
+                var unused = context.scheduler()
+                        .schedule(Threads.surviving(this::runCheck), delay.toNanos(), TimeUnit.NANOSECONDS);
             } catch (RuntimeException | Error e) {
                 checking.set(false); // or this consumer would never be checked again
                 throw e;
@@ -121,7 +123,9 @@ final class ChannelConsumer {
 
     private void runCheck() {
         try {
-            checkSubscriber();
+            if (condition.state() != State.STOPPED) {
+                checkSubscriber();
+            }
         } finally {
             checking.set(false);
         }

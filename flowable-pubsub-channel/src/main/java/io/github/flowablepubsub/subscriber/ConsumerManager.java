@@ -74,7 +74,12 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
      * for one that blocks.
      */
     public void checkConsumers() {
-        consumers.values().forEach(some -> some.all().forEach(ChannelConsumer::requestCheck));
+        List<ChannelConsumer> all =
+                consumers.values().stream().flatMap(some -> some.all().stream()).toList();
+        // Spread the checks: if all idle streams are pinged at once, gRPC starts a thread for many of the answers.
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).requestCheck(CHECK_INTERVAL.multipliedBy(i).dividedBy(2L * all.size()));
+        }
     }
 
     /** Starts the consumers of all deployed channels. Channels that are deployed later start on deployment. */
