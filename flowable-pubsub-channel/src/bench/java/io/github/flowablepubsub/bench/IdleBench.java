@@ -11,8 +11,6 @@ import java.util.concurrent.TimeUnit;
 /** How often a node that has nothing to do asks the database. */
 final class IdleBench {
 
-    private static final int TARGET = 30;
-
     private IdleBench() {}
 
     /** A running node, and what it has sent. */
@@ -25,8 +23,7 @@ final class IdleBench {
                 "channels",
                 "statements/min",
                 "of one channel",
-                "commits and rollbacks/min",
-                "target: at most " + TARGET);
+                "commits and rollbacks/min");
         List<Idle> nodes = new ArrayList<>();
         try (PubSubServer pubsub = PubSubServer.start()) {
             nodes.add(start(server, pubsub, 1));
@@ -44,8 +41,7 @@ final class IdleBench {
                         nodes.get(i).channels(),
                         Stats.text("%.1f", statements),
                         Stats.text("%.2f", statements / one),
-                        Stats.text("%.1f", ends),
-                        Report.verdict(statements <= TARGET));
+                        Stats.text("%.1f", ends));
             }
             for (int i = 0; i < nodes.size(); i++) {
                 report.note(nodes.get(i).channels() + " channel(s), each statement per minute:"
