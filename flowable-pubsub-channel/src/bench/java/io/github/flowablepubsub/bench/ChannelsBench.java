@@ -27,8 +27,7 @@ final class ChannelsBench {
             Thread.sleep(65_000); // what follows a deployment is over
             scenario.counting.on(true);
             Thread.sleep(60_000);
-            Map<String, Long> calls = scenario.counting.counts();
-            calls.keySet().removeAll(List.of("commit", "rollback"));
+            Map<String, Long> calls = Counting.statements(scenario.counting.counts());
             calls.forEach((sql, times) -> report.note(times + " x " + Counting.shortened(sql)));
             long statements = calls.values().stream().mapToLong(Long::longValue).sum();
             Map<String, Long> threads = threadsByName();

@@ -48,6 +48,14 @@ final class Counting {
         return result;
     }
 
+    /** Returns these counts without the commits and rollbacks. */
+    static Map<String, Long> statements(Map<String, Long> counts) {
+        Map<String, Long> statements = new TreeMap<>(counts);
+        statements.remove(COMMIT);
+        statements.remove("rollback");
+        return statements;
+    }
+
     /** Calls per message and mean milliseconds of a call, the most expensive first. */
     String profile(int messages) {
         StringBuilder text = new StringBuilder();

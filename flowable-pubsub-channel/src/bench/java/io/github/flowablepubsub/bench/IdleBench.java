@@ -5,7 +5,6 @@ import io.github.flowablepubsub.server.PubSubServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** How often a node that has nothing to do asks the database. */
@@ -33,9 +32,9 @@ final class IdleBench {
             TimeUnit.SECONDS.sleep(seconds);
             List<Map<String, Long>> counts =
                     nodes.stream().map(idle -> idle.counting().counts()).toList();
-            double one = perMinute(statements(counts.get(0)), seconds);
+            double one = perMinute(Counting.statements(counts.get(0)), seconds);
             for (int i = 0; i < nodes.size(); i++) {
-                double statements = perMinute(statements(counts.get(i)), seconds);
+                double statements = perMinute(Counting.statements(counts.get(i)), seconds);
                 double ends = perMinute(counts.get(i), seconds) - statements;
                 report.row(
                         nodes.get(i).channels(),
@@ -45,7 +44,7 @@ final class IdleBench {
             }
             for (int i = 0; i < nodes.size(); i++) {
                 report.note(nodes.get(i).channels() + " channel(s), each statement per minute:"
-                        + describe(statements(counts.get(i)), seconds));
+                        + describe(Counting.statements(counts.get(i)), seconds));
             }
         } finally {
             for (Idle idle : nodes) {
@@ -69,13 +68,6 @@ final class IdleBench {
         node.deploy(keys);
         plugin.runtime().start();
         return new Idle(channels, counting, node);
-    }
-
-    private static Map<String, Long> statements(Map<String, Long> counts) {
-        Map<String, Long> statements = new TreeMap<>(counts);
-        statements.remove(Counting.COMMIT);
-        statements.remove("rollback");
-        return statements;
     }
 
     private static double perMinute(Map<String, Long> counts, int seconds) {
