@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.github.flowablepubsub</groupId>
@@ -21,8 +22,9 @@
       <url>https://github.com/flowablepubsub</url>
     </developer>
   </developers>
-  <scm>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
     <connection>scm:git:https://github.com/flowablepubsub/flowable-pubsub.git</connection>
+    <developerConnection>scm:git:https://github.com/flowablepubsub/flowable-pubsub.git</developerConnection>
     <url>https://github.com/flowablepubsub/flowable-pubsub</url>
     <tag>HEAD</tag>
   </scm>
@@ -39,6 +41,8 @@
     <!-- Fixed on purpose: archives are reproducible. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The name on the module path. Each published module sets its own. -->
+    <module.name>io.github.flowablepubsub.sample</module.name>
 
     <flowable.version>8.0.0</flowable.version>
     <spring-boot.version>4.0.7</spring-boot.version>
@@ -77,6 +81,9 @@
          sizes spare it cleaning up. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</tests.jvm>
     <lint.newer-jdk/>
+    <lint.plugin>-Xplugin:ErrorProne</lint.plugin>
+    <!-- Stands in for the plugin where it is not wanted: javac ignores an unknown -XD option, with all that follows in the argument. -->
+    <lint.no-plugin>-XDwithoutErrorProne=</lint.no-plugin>
     <!-- Further options for Error Prone. -->
     <lint.options/>
     <error-prone.version>2.42.0</error-prone.version>
@@ -178,6 +185,18 @@
   </dependencyManagement>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -199,6 +218,18 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <configuration>
+                <archive>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                  </manifestEntries>
+                </archive>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -225,7 +256,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile${lint.newer-jdk}</arg>
               <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.github.flowablepubsub -XepOpt:NullAway:JSpecifyMode=false ${lint.options}</arg>
+              <arg>${lint.plugin} -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.github.flowablepubsub -XepOpt:NullAway:JSpecifyMode=false ${lint.options}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -255,7 +286,7 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xlint:all,-processing,-serial,-classfile${lint.newer-jdk}</arg>
                   <arg>-Werror</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:OFF ${lint.options}</arg>
+                  <arg>${lint.plugin} -XepDisableWarningsInGeneratedCode -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:OFF ${lint.options}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -401,7 +432,17 @@
         <tests.repeated>none</tests.repeated>
       </properties>
     </profile>
-    <!-- Without compiled tests, their dependencies look unused. -->
+    <!-- The edit loop: no linters, and only changed files are compiled. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <lint.plugin>${lint.no-plugin}</lint.plugin>
+        <spotless.check.skip>true</spotless.check.skip>
+        <!-- Despite its name, "true" recompiles the whole module after any change. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+    </profile>
+    <!-- Who only wants the jars needs no linters. Without compiled tests, their dependencies would also look unused. -->
     <profile>
       <id>without-tests</id>
       <activation>
@@ -411,6 +452,8 @@
         </property>
       </activation>
       <properties>
+        <lint.plugin>${lint.no-plugin}</lint.plugin>
+        <spotless.check.skip>true</spotless.check.skip>
         <mdep.analyze.skip>true</mdep.analyze.skip>
       </properties>
     </profile>
@@ -451,7 +494,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What Maven Central wants beside the jars, see CONTRIBUTING.md. -->
+    <!-- What Maven Central wants beside the jars, for release/build-bundle. -->
     <profile>
       <id>release</id>
       <build>
@@ -475,6 +518,8 @@
               <failOnWarnings>true</failOnWarnings>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
+              <!-- The jars name a module, but have no module-info. -->
+              <legacyMode>true</legacyMode>
               <!--
                 Read internal types from the compiled classes, not from their sources. Javadoc 17 crashes on a signature
                 that names a member of a record whose source it finds but does not document.
@@ -586,14 +631,25 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
+            <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
-                <phase>verify</phase>
+                <id>license-of-javadoc</id>
+                <phase>prepare-package</phase>
                 <goals>
-                  <goal>sign</goal>
+                  <goal>copy-resources</goal>
                 </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
               </execution>
             </executions>
           </plugin>

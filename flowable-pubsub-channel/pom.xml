@@ -11,6 +11,7 @@
   <description>The channel type pubsub for any Flowable engine</description>
 
   <properties>
+    <module.name>io.github.flowablepubsub</module.name>
     <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
     <groups>any() | none()</groups>
   </properties>

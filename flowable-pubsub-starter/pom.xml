@@ -11,6 +11,7 @@
   <description>Spring Boot starter for the Pub/Sub channel of Flowable</description>
 
   <properties>
+    <module.name>io.github.flowablepubsub.starter</module.name>
     <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
     <groups>any() | none()</groups>
     <!-- When you update it, also update META-INF/THIRD-PARTY.txt. -->

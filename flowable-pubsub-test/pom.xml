@@ -11,6 +11,7 @@
   <description>A small Google Pub/Sub server that runs in the process of a test</description>
 
   <properties>
+    <module.name>io.github.flowablepubsub.server</module.name>
     <!-- `-Dtest` names a test of another module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
