@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public class Correlator {
 
     private final Receivers receivers;
+    private final UniqueStarts uniqueStarts;
     private final MessageReader reader;
     private final EventDefinitions definitions;
     private final Tracing tracing;
@@ -60,6 +61,7 @@ public class Correlator {
             EventDefinitions definitions,
             Tracing tracing) {
         this.receivers = new Receivers(engine);
+        this.uniqueStarts = new UniqueStarts(receivers);
         this.reader = reader;
         this.definitions = definitions;
         this.tracing = tracing;
@@ -85,7 +87,7 @@ public class Correlator {
         RegisteredChannel channel = parsed.channel();
         Incoming message = parsed.incoming();
         return tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
-            Found found = findOrLookAgain(parsed);
+            Found found = findWithCurrentDefinitions(parsed);
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
             }
@@ -101,7 +103,7 @@ public class Correlator {
      * Finds the message's receivers. If there are none, refreshes the event definitions and searches again if they
      * changed.
      */
-    private Found findOrLookAgain(ParsedMessage message) {
+    private Found findWithCurrentDefinitions(ParsedMessage message) {
         long changes = definitions.changes();
         Found found = find(message);
         if (found.deliveries().isEmpty()) {
@@ -222,7 +224,7 @@ public class Correlator {
     private Outcome deliver(Found found, Runnable beforeDelivery) {
         beforeDelivery.run();
         List<Route> left = found.unclaimed().stream()
-                .filter(route -> !tellApp(route.event))
+                .filter(route -> !notifyAppConsumers(route.event))
                 .toList();
         boolean moved = left.size() < found.unclaimed().size();
         if (moved && !left.isEmpty()) {
@@ -256,7 +258,7 @@ public class Correlator {
         Receivers.updateScopesOfEndedTokens();
         for (Route route :
                 found.deliveries().stream().map(Delivery::route).distinct().toList()) {
-            moved |= tellApp(route.event);
+            moved |= notifyAppConsumers(route.event);
         }
         return moved
                 ? new Outcome.Delivered(new Triggered(List.copyOf(triggered)))
@@ -282,7 +284,7 @@ public class Correlator {
      * Passes the event to all of the application's consumers. Returns whether one handled it, so that it needs no other
      * receiver.
      */
-    private boolean tellApp(EventInstance event) {
+    private boolean notifyAppConsumers(EventInstance event) {
         boolean handled = false;
         for (EventRegistryEventConsumer consumer : appConsumers()) {
             EventRegistryProcessingInfo info = consumer.eventReceived(new FlowableEventRegistryEvent(event));
@@ -324,7 +326,7 @@ public class Correlator {
         boolean unused = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
             route.deliver(to);
             Receivers.updateScopesOfEndedTokens();
-            return tellApp(route.event);
+            return notifyAppConsumers(route.event);
         });
         return new Triggered(TriggeredReceivers.of(to));
     }
@@ -415,6 +417,6 @@ public class Correlator {
                         .filter(route -> route.obstacle() == null)
                         .flatMap(route -> route.find().stream())
                         .anyMatch(found -> !found.getCreated().toInstant().isAfter(time.toInstant())
-                                && !receivers.isUniqueStart(found));
+                                && !uniqueStarts.isUnique(found));
     }
 }

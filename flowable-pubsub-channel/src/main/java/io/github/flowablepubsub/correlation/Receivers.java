@@ -2,13 +2,9 @@ package io.github.flowablepubsub.correlation;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
-import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,15 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.flowable.bpmn.constants.BpmnXMLConstants;
 import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
-import org.flowable.common.engine.api.FlowableException;
-import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -41,8 +34,6 @@ import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.runtime.ActivityInstance;
-import org.flowable.engine.runtime.ProcessInstance;
-import org.flowable.engine.runtime.ProcessInstanceQuery;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.constant.EventConstants;
@@ -52,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Flowable's BPMN event consumer, split into finding and triggering, so that the number of matches is known before
- * anything is triggered. {@link CmmnReceivers} handles cases. Use it only inside an engine command.
+ * anything is triggered. {@link CmmnReceivers} handles cases, and {@link UniqueStarts} unique starts. Use it only inside an engine command.
  */
 @Internal
 public final class Receivers extends BpmnEventRegistryEventConsumer {
@@ -120,6 +111,11 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return getCorrelationKeyWithAllParameters(correlationKeys(event), event);
     }
 
+    /** Returns the correlation key over exactly these parameters. */
+    CorrelationKey keyOf(Collection<EventPayloadInstance> parameters) {
+        return new CorrelationKey(generateCorrelationKey(parameters), parameters);
+    }
+
     /** Finds all BPMN and CMMN subscriptions that match the event, including start events. */
     List<EventSubscription> find(EventInstance event) {
         Collection<CorrelationKey> keys = correlationKeys(event);
@@ -127,7 +123,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         if (cmmnEngine() != null) {
             found.addAll(findEventSubscriptions(ScopeTypes.CMMN, event, keys));
         }
-        return found.stream().filter(each -> !isOverridden(each, found, event)).toList();
+        return found;
     }
 
     /** Runs Flowable's search as a prepared statement if no tenant is involved, and leaves the other cases to Flowable. */
@@ -148,20 +144,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Returns whether a unique start of the default tenant gives way to the tenant's own version of the definition.
-     * Both would start the same instance, and Flowable's query returns both if the default tenant has a name.
-     */
-    private boolean isOverridden(EventSubscription start, List<EventSubscription> found, EventInstance event) {
-        String tenant = tenant(start, event);
-        return !tenant.equals(Strings.nullToEmpty(start.getTenantId()))
-                && isUniqueStart(start)
-                && found.stream()
-                        .anyMatch(own -> tenant.equals(own.getTenantId())
-                                && definition(own).equals(definition(start, tenant))
-                                && isUniqueStart(own));
-    }
-
-    /**
      * Returns the CMMN engine's configuration; null if there is none. Not cached, because that engine may be built
      * later.
      */
@@ -171,7 +153,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
-    private CmmnReceivers cases() {
+    CmmnReceivers cases() {
         return new CmmnReceivers(Objects.requireNonNull(cmmnEngine()));
     }
 
@@ -194,11 +176,11 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return definition(subscription, subscription.getTenantId());
     }
 
-    private String definition(EventSubscription subscription, @Nullable String tenant) {
+    String definition(EventSubscription subscription, @Nullable String tenant) {
         return (isCase(subscription) ? "case " : "") + definitionKey(subscription) + "@" + tenant;
     }
 
-    private String definitionKey(EventSubscription subscription) {
+    String definitionKey(EventSubscription subscription) {
         return isCase(subscription)
                 ? CmmnReceivers.definitionKey(subscription)
                 : ProcessDefinitionUtil.getProcessDefinition(subscription.getProcessDefinitionId())
@@ -288,16 +270,32 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     /**
-     * Triggers one receiver, or starts an instance.
+     * Starts an instance.
      *
-     * @return false if the receiver is a unique start whose instance already exists
-     * @throws LostRaceException if another transaction has advanced the receiver, or is starting the same unique
-     *     instance
+     * @param reference the key to store as the instance's reference id; null unless the start is unique
      */
-    boolean deliver(EventSubscription to, EventInstance event) {
-        if (execution(to) == null) {
-            return start(to, event);
+    void start(EventSubscription start, EventInstance event, @Nullable CorrelationKey reference) {
+        if (isCase(start)) {
+            cases().start(start, event, reference);
+        } else {
+            startProcessInstance(processEngineConfiguration.getRuntimeService(), start, event, reference);
         }
+    }
+
+    /** Returns the correlation configuration of a start event, as its model spells it; null if it has none. */
+    @Nullable
+    String startConfiguration(EventSubscription start) {
+        return isCase(start)
+                ? cases().getStartCorrelationConfiguration(start)
+                : getStartCorrelationConfiguration(start);
+    }
+
+    /**
+     * Triggers a waiting execution or plan item instance.
+     *
+     * @throws LostRaceException if another transaction has advanced the receiver
+     */
+    void trigger(EventSubscription to, EventInstance event) {
         requireStillThere(to);
         if (isCase(to)) {
             cases().trigger(to, event);
@@ -306,7 +304,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                     .getRuntimeService()
                     .trigger(to.getExecutionId(), null, Map.of(EventConstants.EVENT_INSTANCE, event));
         }
-        return true;
     }
 
     /**
@@ -330,95 +327,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
     }
 
-    /** Starts an instance. Returns false instead if the start is unique and its instance already exists. */
-    private boolean start(EventSubscription start, EventInstance event) {
-        CorrelationKey unique = uniqueKey(start, event);
-        if (unique != null) {
-            // An instance is unique within its own tenant, whichever tenant's definition starts it.
-            String tenant = Strings.isNullOrEmpty(event.getTenantId()) ? start.getTenantId() : event.getTenantId();
-            String name = Keys.indexed(definition(start, tenant) + "#" + unique.getValue());
-            lock(name);
-            if (Context.getCommandContext().getAttribute(name) instanceof String started) {
-                if (mayReceive(start, started, event)) {
-                    throw new FlowableException("An event of this message has just started the unique instance " + name
-                            + ", which may receive the next one later; publish them one by one");
-                }
-                return false;
-            }
-            String running = runningDefinition(start, event, unique);
-            if (running != null && mayReceive(start, running, event)) {
-                throw new LostRaceException("Another transaction has just started the unique instance " + name);
-            } else if (running != null) {
-                return false;
-            }
-            String id = isCase(start) ? start.getScopeDefinitionId() : start.getProcessDefinitionId();
-            Context.getCommandContext().addAttribute(name, id);
-        }
-        if (isCase(start)) {
-            cases().start(start, event, unique);
-        } else {
-            startProcessInstance(processEngineConfiguration.getRuntimeService(), start, event, unique);
-        }
-        return true;
-    }
-
-    /**
-     * Locks a unique start until the commit, using a lane lock row. Flowable's own lock is released before the commit,
-     * so two messages with one key in different channels would start two instances; it also needs a second connection.
-     * A missing row is not created here, because other transactions would block on it for the whole process step.
-     */
-    private static void lock(String start) {
-        InboxMapper locks = InboxSession.of(Context.getCommandContext()).inbox();
-        Lane lane = new Lane(ChannelId.UNIQUE_STARTS, start);
-        if (locks.lockLane(lane).isEmpty()) {
-            throw new LostRaceException("Another transaction is starting the unique instance " + start, lane);
-        }
-    }
-
-    /** Returns the key that a unique start stores as its instance's reference id; null if the start is not unique. */
-    private @Nullable CorrelationKey uniqueKey(EventSubscription start, EventInstance event) {
-        return isUniqueStart(start) ? wholeKey(event) : null;
-    }
-
-    boolean isUniqueStart(EventSubscription start) {
-        if (execution(start) != null) {
-            return false;
-        }
-        String configured = isCase(start)
-                ? cases().getStartCorrelationConfiguration(start)
-                : getStartCorrelationConfiguration(start);
-        return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured);
-    }
-
-    /** Returns the definition id of the running instance of a unique start; null if none is running. */
-    private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique) {
-        String running = runningWithReference(start, event, unique);
-        Collection<EventPayloadInstance> present = MessageKeys.present(event);
-        if (running != null || present.size() == unique.getParameterInstances().size()) {
-            return running;
-        }
-        // Instances started by earlier releases have a reference id without the blank parameters.
-        return runningWithReference(start, event, new CorrelationKey(generateCorrelationKey(present), present));
-    }
-
-    private @Nullable String runningWithReference(EventSubscription start, EventInstance event, CorrelationKey unique) {
-        if (isCase(start)) {
-            return cases().runningDefinition(start, event, unique);
-        }
-        ProcessInstanceQuery query = processEngineConfiguration
-                .getRuntimeService()
-                .createProcessInstanceQuery()
-                .processDefinitionKey(definitionKey(start))
-                .processInstanceReferenceId(unique.getValue())
-                .processInstanceReferenceType(ReferenceTypes.EVENT_PROCESS);
-        String tenant = tenant(start, event);
-        query = tenant.isEmpty() ? query.processInstanceWithoutTenantId() : query.processInstanceTenantId(tenant);
-        return query.listPage(0, 1).stream()
-                .map(ProcessInstance::getProcessDefinitionId)
-                .findFirst()
-                .orElse(null);
-    }
-
     /**
      * Returns the tenant of the instance that a start creates: the event's, or else the subscription's; empty for none.
      */
@@ -437,40 +345,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
     }
 
-    /**
-     * Returns whether a unique start's instance is running and may receive the event later. The message then waits for
-     * that instance.
-     */
-    boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
-        CorrelationKey unique = uniqueKey(subscription, event);
-        String running = unique == null ? null : runningDefinition(subscription, event, unique);
-        return running != null && mayReceive(subscription, running, event);
-    }
-
-    /**
-     * Returns whether any element of the definition can receive the event, wherever the instance is now. Called
-     * processes are not inspected.
-     */
-    private boolean mayReceive(EventSubscription start, String definitionId, EventInstance event) {
-        Stream<@Nullable String> awaited = isCase(start)
-                ? cases().awaitedEvents(definitionId)
-                : ProcessDefinitionUtil.getProcess(definitionId).findFlowElementsOfType(FlowElement.class).stream()
-                        .map(Receivers::awaitedEvent);
-        // An event type with an expression may match: only the instance can evaluate it.
-        return awaited.anyMatch(type -> type != null && (type.equals(event.getEventKey()) || type.contains("{")));
-    }
-
-    /** Returns the key of the event that a token waits for at this BPMN element; null if there is none. */
-    private static @Nullable String awaitedEvent(FlowElement element) {
-        if (element instanceof SendEventServiceTask task) {
-            String answer = task.getTriggerEventType();
-            return !task.isTriggerable() ? null : answer == null || answer.isEmpty() ? task.getEventType() : answer;
-        }
-        boolean startsProcess = element instanceof StartEvent && element.getSubProcess() == null;
-        return startsProcess ? null : eventType(element);
-    }
-
-    private static @Nullable String eventType(FlowElement element) {
+    static @Nullable String eventType(FlowElement element) {
         List<ExtensionElement> types = element.getExtensionElements().get(BpmnXMLConstants.ELEMENT_EVENT_TYPE);
         return types == null || types.isEmpty() ? null : types.get(0).getElementText();
     }

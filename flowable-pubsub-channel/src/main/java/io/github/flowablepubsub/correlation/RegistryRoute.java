@@ -21,11 +21,14 @@ final class RegistryRoute extends Route {
      */
     static final int MAX_PARAMETERS = 10;
 
+    private final UniqueStarts uniqueStarts;
+
     private boolean forRunningInstance;
     private boolean uniqueStartWithoutKey;
 
     RegistryRoute(Receivers receivers, EventInstance event, Set<String> parameters) {
         super(receivers, event, parameters);
+        this.uniqueStarts = new UniqueStarts(receivers);
     }
 
     @Override
@@ -40,15 +43,15 @@ final class RegistryRoute extends Route {
 
     @Override
     List<EventSubscription> find() {
-        List<EventSubscription> found = receivers.find(event);
+        List<EventSubscription> found = uniqueStarts.withoutOverridden(receivers.find(event), event);
         uniqueStartWithoutKey = !parameters.isEmpty()
                 && MessageKeys.present(event).isEmpty()
-                && found.stream().anyMatch(receivers::isUniqueStart);
+                && found.stream().anyMatch(uniqueStarts::isUnique);
         if (uniqueStartWithoutKey) {
             return List.of(); // the unique start can't take it, and delivery is all or nothing
         }
         List<EventSubscription> now = found.stream()
-                .filter(subscription -> !receivers.isForRunningInstance(subscription, event))
+                .filter(subscription -> !uniqueStarts.isForRunningInstance(subscription, event))
                 .toList();
         forRunningInstance = now.size() < found.size();
         return now;
@@ -86,6 +89,13 @@ final class RegistryRoute extends Route {
 
     @Override
     boolean deliver(EventSubscription to) {
-        return receivers.deliver(to, event);
+        if (uniqueStarts.isUnique(to)) {
+            return uniqueStarts.start(to, event);
+        } else if (Receivers.execution(to) == null) {
+            receivers.start(to, event, null);
+        } else {
+            receivers.trigger(to, event);
+        }
+        return true;
     }
 }
