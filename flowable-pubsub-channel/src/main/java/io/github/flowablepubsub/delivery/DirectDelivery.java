@@ -7,20 +7,24 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
+import io.github.flowablepubsub.support.Causes;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,28 +39,40 @@ public final class DirectDelivery {
     private final DeliveryContext context;
     private final MessageStore store;
     private final NodeCapacity capacity;
+    private final DatabaseProbe probe;
 
-    public DirectDelivery(DeliveryContext context, MessageStore store, NodeCapacity capacity) {
+    public DirectDelivery(DeliveryContext context, MessageStore store, NodeCapacity capacity, DatabaseProbe probe) {
         this.context = context;
         this.store = store;
         this.capacity = capacity;
+        this.probe = probe;
     }
 
-    public enum Result {
-        /** The message was delivered or discarded, and its row is committed. */
-        DELIVERED,
-        /** The message already had a row, and was not delivered again. */
-        DUPLICATE,
-        /** The message was not delivered and leaves no row. The caller nacks it. */
-        REJECTED,
-        /** The delivery was rolled back because the channel is paused. The message must be held, not nacked. */
-        PAUSED,
-        /** The delivery was rolled back because the database is unavailable. */
-        DATABASE_AWAY
-    }
+    /** How a delivery has ended. */
+    public sealed interface Result {}
+
+    /** The message was delivered or discarded and its row is committed, or it already had a row. The caller acks it. */
+    public record Committed(MessageStore.Deduplicated stored) implements Result {}
+
+    /** The message was not delivered, and leaves no row. The caller nacks it. */
+    public record Rejected(Reason reason, @Nullable String error) implements Result {}
+
+    /** The node stops, or the channel was undeployed. The caller nacks the message. */
+    public record Stopped() implements Result {}
+
+    /** The delivery was rolled back because the channel is paused. The message must be held, not nacked. */
+    public record Paused() implements Result {}
+
+    /**
+     * The database failed the delivery. The message must be held and retried, not nacked.
+     *
+     * @param inProcess whether the failure may concern only this message, as one in its process may
+     * @param rejection what to report if the message is nacked after all
+     */
+    public record DatabaseFailed(Throwable failure, boolean inProcess, Rejected rejection) implements Result {}
 
     /** How long a message that is held back or hits an infrastructure failure is retried before it is rejected. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration RETRY_FOR = Duration.ofMillis(500);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -86,81 +102,96 @@ public final class DirectDelivery {
      * Delivers a message on the calling thread. Failures are returned as a result, not thrown.
      *
      * @param stopped whether the consumer has stopped; checked after the wait for a connection, which may be long
-     * @param committed called after the commit, for a duplicate too
      */
-    public Result deliver(NewMessage message, BooleanSupplier stopped, Consumer<MessageStore.Deduplicated> committed) {
+    public Result deliver(NewMessage message, BooleanSupplier stopped) {
         try {
             capacity.acquireConnection(message.channel());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Result.REJECTED;
+            return new Stopped();
         }
         // The caller has reserved memory for the message's own body. This reservation is for older rows of its key.
         try (BodyReservation memory = new BodyReservation(capacity.delivering(), message.channel(), () -> {})) {
-            return stopped.getAsBoolean() ? Result.REJECTED : tryForAWhile(message, memory, committed);
-        } catch (PausedException e) {
-            return Result.PAUSED;
+            return retryBriefly(message, memory, stopped);
         } finally {
             capacity.releaseConnection(message.channel());
         }
     }
 
-    private Result tryForAWhile(
-            NewMessage message, BodyReservation memory, Consumer<MessageStore.Deduplicated> committed) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        var lane = message.lane();
-        for (int tries = 1; ; tries++) {
-            RegisteredChannel channel =
-                    context.channels().find(message.channel()).orElse(null);
-            if (channel == null) {
-                return Result.REJECTED; // the channel was undeployed meanwhile
-            }
-            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
-            RejectedException rejected;
-            var missing = lane;
-            try {
-                // Create a missing lock row in its own transaction: an uncommitted one would block other deliveries.
-                context.transactions().call(session -> session.lock(missing));
-                MessageStore.Deduplicated found = attempt.inTransaction(
-                        context.transactions(), session -> deliver(session, message, channel, attempt));
-                attempt.report(context.reporter());
-                committed.accept(found);
-                return found.fresh().isEmpty() ? Result.DUPLICATE : Result.DELIVERED;
-            } catch (PausedException e) {
-                throw e;
-            } catch (BodyReservation.NotGrantedException e) {
-                rejected = new RejectedException(Reason.HELD_BACK, e.getMessage());
-            } catch (RejectedException e) {
-                rejected = e;
-            } catch (RuntimeException | Error failure) {
-                lane = failure instanceof LostRaceException race && race.lane != null ? race.lane : missing;
-                // Another node created the lane's lock row, or stored the same message, at the same moment.
-                boolean collision = attempt.row() == null && DatabaseFailures.isDuplicateKey(failure);
-                if (tries < DeliveryAttempt.MAX_TRIES
-                        && (collision || context.failures().isWorthAnotherTry(failure))) {
-                    continue;
-                }
-                Undelivered outcome = attempt.failure(failure);
-                rejected = new RejectedException(outcome.reason(), outcome.detail());
-                boolean database =
-                        rejected.reason == Reason.INFRASTRUCTURE_FAILED || DatabaseFailures.breaksConnection(failure);
-                if (database && store.isAway()) {
-                    return Result.DATABASE_AWAY;
-                }
-            } finally {
-                attempt.end();
-            }
-            // Another delivery of the key, or a database lock, is often gone within moments, so retry briefly.
-            boolean soonOver = rejected.reason == Reason.HELD_BACK || rejected.reason == Reason.INFRASTRUCTURE_FAILED;
-            if (!soonOver || System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
-                context.reporter().rejected(message, rejected.reason, rejected.getMessage());
-                return Result.REJECTED;
+    /** Logs and counts that a message is nacked. */
+    public void report(NewMessage message, Rejected rejected) {
+        context.reporter().rejected(message, rejected.reason(), rejected.error());
+    }
+
+    /** Retries a rejection for a moment if its cause is often brief, such as another delivery of the key. */
+    private Result retryBriefly(NewMessage message, BodyReservation memory, BooleanSupplier stopped) {
+        long end = System.nanoTime() + RETRY_FOR.toNanos();
+        while (!stopped.getAsBoolean()) {
+            Result result = context.channels()
+                    .find(message.channel())
+                    .map(channel -> retryRaces(message, channel, memory))
+                    .orElseGet(Stopped::new);
+            boolean oftenBrief = result instanceof Rejected rejected
+                    && (rejected.reason() == Reason.HELD_BACK || rejected.reason() == Reason.INFRASTRUCTURE_FAILED);
+            if (!oftenBrief || System.nanoTime() - end > 0) {
+                return result;
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
+        return new Stopped();
     }
 
-    private MessageStore.Deduplicated deliver(
+    /** Makes an attempt, and further ones at once if it loses a race. */
+    private Result retryRaces(NewMessage message, RegisteredChannel channel, BodyReservation memory) {
+        Lane needed = message.lane();
+        for (int tries = 1; ; tries++) {
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
+            try {
+                createLockRow(needed);
+                // The row is not committed while the attempt runs, so it is never marked.
+                return new Committed(attempt.inTransaction(
+                        new InWorkMark(), session -> insertAndDeliver(session, message, channel, attempt)));
+            } catch (PausedException e) {
+                return new Paused();
+            } catch (BodyReservation.NotGrantedException e) {
+                return new Rejected(Reason.HELD_BACK, e.getMessage());
+            } catch (RejectedException e) {
+                return new Rejected(e.reason, e.getMessage());
+            } catch (RuntimeException | Error failure) {
+                // Another node created the lane's lock row, or stored the same message, at the same moment.
+                boolean collision = attempt.phase() == Phase.CLAIMING && DatabaseFailures.isDuplicateKey(failure);
+                if (tries >= DeliveryAttempt.MAX_TRIES
+                        || !(collision || context.failures().isWorthAnotherTry(failure))) {
+                    return resultOf(attempt, failure);
+                }
+                needed = failure instanceof LostRaceException race && race.lane != null ? race.lane : needed;
+            }
+        }
+    }
+
+    /** Creates a missing lock row in its own transaction, because an uncommitted one would block other deliveries. */
+    private void createLockRow(Lane lane) {
+        context.transactions().call(session -> session.lock(lane));
+    }
+
+    private Result resultOf(DeliveryAttempt attempt, Throwable failure) {
+        Undelivered outcome = attempt.outcomeOf(failure);
+        Rejected rejected = new Rejected(outcome.reason(), outcome.detail());
+        boolean infrastructure = outcome.reason() == Reason.INFRASTRUCTURE_FAILED;
+        boolean brokenConnection = DatabaseFailures.breaksConnection(failure);
+        if (!infrastructure && !brokenConnection) {
+            return rejected;
+        }
+        boolean inProcess = attempt.phase() == Phase.DELIVERING;
+        // A session timeout follows from this message's slow step, and would recur however long the message is held.
+        if (Causes.include(failure, SQLException.class) && !DatabaseFailures.isSessionTimeout(failure)) {
+            // A broken connection may follow from this message's size.
+            return new DatabaseFailed(failure, inProcess || brokenConnection, rejected);
+        }
+        return probe.succeeds() ? rejected : new DatabaseFailed(failure, false, rejected);
+    }
+
+    private MessageStore.Deduplicated insertAndDeliver(
             InboxSession session, NewMessage received, RegisteredChannel channel, DeliveryAttempt attempt) {
         // Lock the lane first. Otherwise the insert could block on a running delivery of this message, or of another
         // one with the same deduplication key.
@@ -187,17 +218,18 @@ public final class DirectDelivery {
         } else if (!row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }
-        Outcome outcome = attempt.correlate(session, row, order);
+        ClaimedMessage claimed = attempt.begin(row);
+        Outcome outcome = attempt.correlate(session, order);
         if (outcome instanceof Outcome.NotNext) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key goes first");
         } else if (outcome instanceof Undelivered undelivered && undelivered.receiverPending()) {
             throw new RejectedException(Reason.HELD_BACK, undelivered.detail());
         }
-        RowChange change = attempt.decide(session, row, outcome);
+        RowChange change = claimed.decide(session, outcome);
         if (change.state() != MessageState.DONE && change.reason() != Reason.FILTERED) {
             throw new RejectedException(Objects.requireNonNull(change.reason()), change.error());
         }
-        attempt.write(session, row, change);
+        attempt.write(session, change);
         return found;
     }
 }

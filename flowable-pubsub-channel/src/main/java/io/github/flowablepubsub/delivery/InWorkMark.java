@@ -16,11 +16,9 @@ final class InWorkMark {
     /** The row as it was before it was marked; null while there is no mark. */
     private @Nullable InboxRow unmarked;
 
-    /** Unregisters a delivery attempt, and remembers its row if that was marked. */
-    void endOf(DeliveryAttempt attempt) {
-        if (attempt.end()) {
-            unmarked = attempt.row();
-        }
+    /** Remembers that the row, which is given as it was read, has been marked. */
+    void setOn(InboxRow row) {
+        unmarked = row;
     }
 
     boolean isSet() {

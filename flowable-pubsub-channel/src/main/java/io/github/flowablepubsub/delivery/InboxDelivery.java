@@ -1,9 +1,14 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -15,8 +20,11 @@ import io.github.flowablepubsub.store.InboxSession.Claim;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.RowChange;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the oldest open message of a lane. One transaction locks the lane, reads the message, triggers its receivers
@@ -24,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class InboxDelivery {
+
+    private static final Logger log = LoggerFactory.getLogger(InboxDelivery.class);
 
     private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(250);
 
@@ -58,6 +68,15 @@ public final class InboxDelivery {
     private final Consumer<Lane> relay;
 
     private final MemoryWaits memoryWaits;
+
+    /**
+     * The outcomes of rows whose delivery the database has timed out on this node, by row id. Such a timeout releases the
+     * lane while the step still runs, which looks like a crash when it happens to another node.
+     */
+    private final Cache<Long, Outcome> timedOut = CacheBuilder.newBuilder()
+            .maximumSize(10_000)
+            .expireAfterWrite(LONGEST_PAUSE)
+            .build();
 
     public InboxDelivery(DeliveryContext context, Rekeying rekeying, MemoryWaits memoryWaits, Consumer<Lane> relay) {
         this.context = context;
@@ -104,29 +123,6 @@ public final class InboxDelivery {
         }
     }
 
-    /** The state that the transactions of one visit to a lane share. */
-    private static final class Progress {
-        final BodyReservation memory;
-        final InWorkMark mark = new InWorkMark();
-        int tries = 1;
-
-        /**
-         * Whether the row was marked {@code IN_WORK} although the lane was not locked. The node that marked it has
-         * crashed, or is about to record a failure.
-         */
-        boolean foundAbandoned;
-
-        /** Whether the grace period for the node that marked the row {@code IN_WORK} has passed. */
-        boolean waitedForItsNode;
-
-        boolean rekeying;
-        boolean keysRefused;
-
-        Progress(BodyReservation memory) {
-            this.memory = memory;
-        }
-    }
-
     /**
      * Delivers the oldest open message of a lane.
      *
@@ -134,122 +130,213 @@ public final class InboxDelivery {
      * @throws RuntimeException if the database fails, so that no outcome can be recorded or followed up
      */
     public Next deliver(Lane lane) {
-        Progress progress = new Progress(memoryWaits.claim(lane));
+        BodyReservation memory = memoryWaits.claim(lane);
+        InWorkMark mark = new InWorkMark();
         boolean waitsForMemory = false;
         Next next;
         try {
-            next = tryUntilRecorded(lane, progress);
-            if (progress.foundAbandoned) {
-                Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
-                progress.waitedForItsNode = true;
-                next = tryUntilRecorded(lane, progress);
-            }
+            next = context.channels()
+                    .find(lane.channel())
+                    .map(channel -> new LaneVisit(channel, lane, memory, mark).run())
+                    .orElse(Next.IDLE); // left to a node that knows the channel
         } catch (BodyReservation.NotGrantedException e) {
             waitsForMemory = true;
             next = Next.IDLE;
         } finally {
             if (waitsForMemory) {
-                memoryWaits.keep(lane, progress.memory);
+                memoryWaits.keep(lane, memory);
             } else {
-                progress.memory.close();
+                memory.close();
             }
         }
-        progress.mark.removeLeftover(transactions);
+        mark.removeLeftover(transactions);
         return next;
     }
 
-    private Next tryUntilRecorded(Lane lane, Progress progress) {
-        RegisteredChannel channel = context.channels().find(lane.channel()).orElse(null);
-        if (channel == null) {
-            return Next.IDLE; // left to a node that knows the channel
+    /**
+     * The result of an attempt's transaction.
+     *
+     * @param abandoned a row that is marked {@code IN_WORK} although its lane was not locked; null if there is none
+     */
+    private record Committed(Next next, @Nullable InboxRow abandoned) {
+        Committed(Next next) {
+            this(next, null);
         }
-        for (; ; progress.tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, progress.memory);
-            progress.rekeying = false;
-            try {
-                return reportAndLookAgain(attempt, tryOnce(channel, lane, attempt, progress));
-            } catch (BodyReservation.NotGrantedException e) {
-                throw e;
-            } catch (RuntimeException | Error failure) {
-                InboxRow row = attempt.row();
-                boolean lastTry = progress.tries >= DeliveryAttempt.MAX_TRIES;
-                if (row == null && DatabaseFailures.isDuplicateKey(failure)) {
-                    return Next.AGAIN; // another node created the lane's lock row concurrently
-                } else if (row == null) {
-                    throw failure;
+    }
+
+    /** The transactions of one visit to a lane. */
+    private final class LaneVisit {
+        private final RegisteredChannel channel;
+        private final Lane lane;
+        private final BodyReservation memory;
+        private final InWorkMark mark;
+
+        LaneVisit(RegisteredChannel channel, Lane lane, BodyReservation memory, InWorkMark mark) {
+            this.channel = channel;
+            this.lane = lane;
+            this.memory = memory;
+            this.mark = mark;
+        }
+
+        /** Makes attempts until one commits, or until a failure is not worth another and is recorded. */
+        Next run() {
+            boolean writeKeys = true;
+            for (int tries = 1; ; tries++) {
+                DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
+                Committed committed;
+                try {
+                    committed = commit(attempt, writeKeys);
+                } catch (BodyReservation.NotGrantedException e) {
+                    throw e;
+                } catch (RuntimeException | Error failure) {
+                    if (attempt.phase() == Phase.CLAIMING) {
+                        if (DatabaseFailures.isDuplicateKey(failure)) {
+                            return Next.AGAIN; // another node created the lane's lock row concurrently
+                        }
+                        throw failure;
+                    }
+                    if (tries >= DeliveryAttempt.MAX_TRIES || !isWorthAnotherTry(attempt, failure)) {
+                        return recordFailure(attempt, failure);
+                    }
+                    writeKeys = writeKeys && !refusesKeys(attempt, failure);
+                    continue;
                 }
-                // Rekeying fails if another transaction has taken the same new key, or if the database cannot store it.
-                boolean refused = DatabaseFailures.refusesValue(failure);
-                if (!lastTry && progress.rekeying && (refused || DatabaseFailures.isDuplicateKey(failure))) {
-                    progress.keysRefused = refused;
-                } else if (lastTry || !attempt.lostRace(transactions, failure)) {
-                    return recordFailure(channel, row, attempt.failure(failure), progress);
-                }
+                return followUp(attempt, committed);
             }
         }
-    }
 
-    private Next tryOnce(RegisteredChannel channel, Lane lane, DeliveryAttempt attempt, Progress progress) {
-        try {
-            return attempt.inTransaction(
-                    transactions, session -> deliverNext(session, channel, lane, attempt, progress));
-        } finally {
-            progress.mark.endOf(attempt);
+        private Committed commit(DeliveryAttempt attempt, boolean writeKeys) {
+            return attempt.inTransaction(mark, session -> claimAndDeliver(session, attempt, writeKeys));
         }
-    }
 
-    private Next deliverNext(
-            InboxSession session, RegisteredChannel channel, Lane lane, DeliveryAttempt attempt, Progress progress) {
-        LaneOrder order = new LaneOrder(session, lane, channel);
-        Claim claim = progress.mark.isSet() || LaneOrder.holdsBackAcrossEvents(channel)
-                ? claimInSteps(session, lane, order, progress.mark)
-                : session.claim(lane);
-        InboxRow row = claim.row();
-        if (!claim.locked()) {
-            return Next.in(LOCKED_ELSEWHERE);
-        } else if (row == null) {
-            return Next.EMPTY;
-        } else if (order.isHeldBack(row) && !Rekeying.isDue(row)) {
-            return holdBack(session, row);
-        } else if (row.untilDue().compareTo(Duration.ZERO) > 0) {
-            return Next.in(row.untilDue());
+        private Committed claimAndDeliver(InboxSession session, DeliveryAttempt attempt, boolean writeKeys) {
+            LaneOrder order = new LaneOrder(session, lane, channel);
+            Claim claim = claim(session, order);
+            InboxRow row = claim.row();
+            if (!claim.locked()) {
+                return new Committed(Next.in(LOCKED_ELSEWHERE));
+            } else if (row == null) {
+                return new Committed(Next.EMPTY);
+            } else if (order.isHeldBack(row) && !Rekeying.isDue(row)) {
+                return new Committed(holdBack(session, row));
+            } else if (row.untilDue().compareTo(Duration.ZERO) > 0) {
+                return new Committed(Next.in(row.untilDue()));
+            } else if (row.reason() == Reason.IN_WORK) {
+                return new Committed(Next.IDLE, row);
+            }
+            return new Committed(finish(session, row, attempt.deliver(session, row, order, rekeying, writeKeys)));
         }
-        if (row.reason() == Reason.IN_WORK) {
-            progress.foundAbandoned = true;
-            return progress.waitedForItsNode
-                    ? write(session, row, attempt, attempt.decide(session, row, NODE_DIED))
-                    : Next.IDLE;
+
+        /** Locks the lane and reads its next row: in one step, unless rows have to be updated in between. */
+        private Claim claim(InboxSession session, LaneOrder order) {
+            if (!mark.isSet() && !LaneOrder.holdsBackAcrossEvents(channel)) {
+                return session.claim(lane);
+            } else if (!session.lock(lane)) {
+                return Claim.NOT_LOCKED;
+            }
+            mark.remove(session);
+            return new Claim(true, order.candidate());
         }
-        attempt.reserveMemory(session, row);
-        attempt.begin(row);
-        if (Rekeying.isDue(row)) {
-            progress.rekeying = true;
-            Rekeying.Result result =
-                    rekeying.apply(session, channel, row, attempt.load(session, row), !progress.keysRefused);
-            progress.rekeying = false;
-            if (result instanceof Rekeying.Rejected rejected) {
-                return write(session, row, attempt, rejected.change());
-            } else if (result instanceof Rekeying.Moved moved) {
-                AfterCommit.run(() -> relay.accept(moved.lane()));
-                return leaveOpen(session, row);
-            } else if (order.isHeldBack(row)) {
+
+        private Next finish(InboxSession session, InboxRow row, DeliveryAttempt.Result result) {
+            if (result instanceof DeliveryAttempt.Changed changed) {
+                return after(row, changed.change());
+            } else if (result instanceof DeliveryAttempt.HeldBack) {
                 return holdBack(session, row);
+            } else if (result instanceof DeliveryAttempt.Moved moved) {
+                AfterCommit.run(() -> relay.accept(moved.lane()));
+            }
+            // The row stays open. Remove its mark now, before another node can mistake that for a crash.
+            session.inbox().unmark(row.seen(), row.reason());
+            return Next.AGAIN;
+        }
+
+        /** Does what must follow an attempt's commit. */
+        private Next followUp(DeliveryAttempt attempt, Committed committed) {
+            InboxRow abandoned = committed.abandoned();
+            if (abandoned != null) {
+                Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
+                Outcome timeout = timedOut.getIfPresent(abandoned.id());
+                return writeOutcome(abandoned, timeout == null ? NODE_DIED : timeout);
+            }
+            // A receiver that subscribed between the search and the commit could not see the waiting row to wake it.
+            if (attempt.waitsInVain()) {
+                long row = attempt.message().row().id();
+                boolean opened = transactions.call(session -> session.inbox().open(row));
+                return opened ? Next.AGAIN.afterProgress() : committed.next();
+            }
+            return committed.next();
+        }
+
+        /**
+         * Returns whether a failed attempt should be retried at once, as when another message or the process itself
+         * took the receiver first. Creates the lock row of a lane that the attempt found missing.
+         */
+        private boolean isWorthAnotherTry(DeliveryAttempt attempt, Throwable failure) {
+            Lane missing = failure instanceof LostRaceException race ? race.lane : null;
+            if (missing != null) {
+                transactions.call(session -> session.lock(missing));
+            }
+            boolean keyTaken = attempt.phase() == Phase.REKEYING && DatabaseFailures.isDuplicateKey(failure);
+            return keyTaken
+                    || refusesKeys(attempt, failure)
+                    || context.failures().isWorthAnotherTry(failure)
+                    || (attempt.phase() == Phase.DELIVERING
+                            && context.failures().kind(failure) == FailureKind.PROCESS
+                            && attempt.message().reasonToWait() == Reason.NO_MATCH);
+        }
+
+        private Next recordFailure(DeliveryAttempt attempt, Throwable failure) {
+            InboxRow row = attempt.message().row();
+            Outcome outcome = attempt.outcomeOf(failure);
+            if (DatabaseFailures.isSessionTimeout(failure)) {
+                // Log it here, because another node may have changed the row, and then nothing is recorded.
+                log.warn("A delivery timed out ({}): {}", row.describe(), DatabaseFailures.summary(failure));
+                timedOut.put(row.id(), outcome);
+            }
+            return writeOutcome(row, outcome);
+        }
+
+        /**
+         * Writes an outcome in a transaction of its own, even if the channel was paused meanwhile. Writes nothing if the
+         * row has changed since it was read, or if the lane stays locked.
+         */
+        private Next writeOutcome(InboxRow row, Outcome outcome) {
+            for (int tries = 1; ; tries++) {
+                DeliveryAttempt recording = new DeliveryAttempt(context, channel, memory);
+                Optional<Next> next = recording.inTransaction(mark, session -> {
+                    if (!session.lock(lane)) {
+                        return Optional.empty();
+                    }
+                    mark.remove(session);
+                    InboxRow current = session.inbox().openRow(lane.channel(), row.orderKey(), row.id());
+                    if (current == null || !isUnchanged(row, current)) {
+                        return Optional.of(Next.AGAIN);
+                    }
+                    RowChange change = recording.begin(current).decide(session, outcome);
+                    if (outcome.equals(timedOut.getIfPresent(row.id()))) {
+                        change = change.failingSince(null); // withdraws another node's verdict of a crash
+                    }
+                    return Optional.of(
+                            after(current, recording.write(session, change).change()));
+                });
+                if (next.isPresent() || tries == RECORD_TRIES) {
+                    return next.orElse(Next.in(LOCKED_ELSEWHERE));
+                }
+                Uninterruptibles.sleepUninterruptibly(LOCKED_ELSEWHERE);
             }
         }
-        Outcome outcome = attempt.correlate(session, row, order);
-        if (outcome instanceof Outcome.NotNext) {
-            return leaveOpen(session, row);
-        }
-        return write(session, row, attempt, attempt.decide(session, row, outcome));
     }
 
-    /** Claims a lane whose rows have to be updated between taking the lock and reading the next message. */
-    private static Claim claimInSteps(InboxSession session, Lane lane, LaneOrder order, InWorkMark mark) {
-        if (!session.lock(lane)) {
-            return Claim.NOT_LOCKED;
-        }
-        mark.remove(session);
-        return new Claim(true, order.candidate());
+    /** Returns whether a row is as it was read, and still has the {@code IN_WORK} mark if it had that. */
+    private static boolean isUnchanged(InboxRow read, InboxRow current) {
+        return current.seen().equals(read.seen())
+                && (read.reason() != Reason.IN_WORK || current.reason() == Reason.IN_WORK);
+    }
+
+    /** Returns whether the database cannot store the keys that an attempt has just read from its message. */
+    private static boolean refusesKeys(DeliveryAttempt attempt, Throwable failure) {
+        return attempt.phase() == Phase.REKEYING && DatabaseFailures.refusesValue(failure);
     }
 
     private static Next holdBack(InboxSession session, InboxRow row) {
@@ -257,66 +344,13 @@ public final class InboxDelivery {
         return Next.againIf(row.more()).afterProgress();
     }
 
-    /**
-     * Leaves a row open for another visit. Removes its {@code IN_WORK} mark in the same transaction, before another
-     * node can mistake the mark for a crash.
-     */
-    private static Next leaveOpen(InboxSession session, InboxRow row) {
-        session.inbox().unmark(row.seen(), row.reason());
-        return Next.AGAIN;
-    }
-
-    private static Next write(InboxSession session, InboxRow row, DeliveryAttempt attempt, RowChange change) {
-        attempt.write(session, row, change);
-        return next(row, change).afterProgress();
-    }
-
-    private static Next next(InboxRow row, RowChange change) {
+    /** Returns when to visit the lane of a row that was changed. */
+    private static Next after(InboxRow row, RowChange change) {
         if (change.state() == MessageState.OPEN && change.nextAttempt() != null) {
-            return Next.in(Duration.between(row.now(), change.nextAttempt()));
+            return Next.in(Duration.between(row.now(), change.nextAttempt())).afterProgress();
         }
         boolean mayHaveFreedOthers = row.othersWaiting() != InboxRow.OthersWaiting.NONE
                 && change.state().isOutOfQueue();
-        return Next.againIf(row.more() || mayHaveFreedOthers);
-    }
-
-    /**
-     * Records a failed attempt on its row, even if the channel was paused meanwhile. Records nothing if the row has
-     * changed since, or if the lane stays locked.
-     */
-    private Next recordFailure(RegisteredChannel channel, InboxRow row, Outcome failure, Progress progress) {
-        for (int tries = 1; ; tries++) {
-            DeliveryAttempt failed = new DeliveryAttempt(context, channel, progress.memory);
-            Next next = transactions.call(session -> {
-                if (!session.lock(row.lane())) {
-                    return Next.in(LOCKED_ELSEWHERE);
-                }
-                progress.mark.remove(session);
-                InboxRow current = session.inbox().openRow(row.lane().channel(), row.orderKey(), row.id());
-                if (current == null || !current.seen().equals(row.seen())) {
-                    return Next.AGAIN;
-                }
-                return write(session, current, failed, failed.decide(session, current, failure));
-            });
-            boolean locked = failed.row() == null && !next.equals(Next.AGAIN);
-            if (!locked || tries == RECORD_TRIES) {
-                return reportAndLookAgain(failed, next);
-            }
-            Uninterruptibles.sleepUninterruptibly(LOCKED_ELSEWHERE);
-        }
-    }
-
-    /**
-     * Reports the row change, and reopens a message that was left waiting if it has a receiver by now. A receiver that
-     * subscribed between the search and the commit could not see the waiting row, and did not wake it.
-     */
-    private Next reportAndLookAgain(DeliveryAttempt attempt, Next next) {
-        attempt.report(context.reporter());
-        InboxRow row = attempt.row();
-        if (row == null || !attempt.canGoOn(transactions)) {
-            return next;
-        }
-        boolean opened = transactions.call(session -> session.inbox().open(row.id()));
-        return opened ? Next.AGAIN.afterProgress() : next;
+        return Next.againIf(row.more() || mayHaveFreedOthers).afterProgress();
     }
 }

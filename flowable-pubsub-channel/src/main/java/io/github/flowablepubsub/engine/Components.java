@@ -29,6 +29,7 @@ import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.PausedChannels;
@@ -108,6 +109,7 @@ final class Components {
         transactions = new InboxTransactions(engine.getCommandExecutor(), engine.getDataSource(), jobs::follow);
         store = new MessageStore(transactions, channels::predecessors, settings.storeHooks, publishTolerance(settings));
         paused = new PausedChannels(transactions);
+        DatabaseProbe probe = new DatabaseProbe(transactions);
 
         // Reading
         definitions = new EventDefinitions(registry);
@@ -133,6 +135,7 @@ final class Components {
                         channels,
                         reader,
                         store,
+                        probe,
                         capacity,
                         consumerPauses,
                         events,
@@ -141,7 +144,7 @@ final class Components {
                 new PullContext(
                         connections, subscribers, settings.stopTimeout, settings.maxSilence, settings.relayThreads),
                 relay::offer,
-                settings.relayEnabled ? new DirectDelivery(delivery, store, capacity) : null);
+                settings.relayEnabled ? new DirectDelivery(delivery, store, capacity, probe) : null);
         channels.addListener(consumers);
 
         // Operating

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,10 +74,18 @@ public final class EventDefinitions {
      * Returns the latest definition of an event; null if there is none.
      *
      * @param tenantId null or empty if the event has no tenant
+     * @throws DefinitionsUnavailableException if the database fails
      */
     @Nullable
     Known find(String eventKey, @Nullable String tenantId) {
-        Event event = new Event(eventKey, tenantId == null ? "" : tenantId);
+        try {
+            return find(new Event(eventKey, tenantId == null ? "" : tenantId));
+        } catch (RuntimeException e) {
+            throw DatabaseFailures.isDatabasesFault(e) ? new DefinitionsUnavailableException(e) : e;
+        }
+    }
+
+    private @Nullable Known find(Event event) {
         long now = System.nanoTime();
         long refreshed = refreshes.get();
         Answer before = answers.get(event);

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the consecutive failures of one relay task, such as the sweep, since its last success. Thread safe. */
 final class FailureStreak {
-    private final Duration patience;
+    private final Duration threshold;
     private long first;
     private long last;
     private @Nullable String error;
 
-    FailureStreak(Duration patience) {
-        this.patience = patience;
+    FailureStreak(Duration threshold) {
+        this.threshold = threshold;
     }
 
     synchronized void succeeded() {
@@ -30,6 +30,6 @@ final class FailureStreak {
 
     /** Returns a summary of the last failure if the streak has lasted for at least the configured duration. */
     synchronized Optional<String> lasting() {
-        return Optional.ofNullable(error).filter(any -> last - first >= patience.toNanos());
+        return Optional.ofNullable(error).filter(any -> last - first >= threshold.toNanos());
     }
 }

@@ -105,11 +105,14 @@ public final class Relay {
     }
 
     /**
-     * Returns the last error if the workers or the sweep keep failing. Failures that are recorded on a message's row do
-     * not count. Never blocks.
+     * Returns the last error if the workers or the sweep keep failing, or if the connection is misconfigured. Other
+     * failures that are recorded on a message's row do not count. Never blocks.
      */
     public Optional<String> failure() {
-        return deliveryFailures.lasting().or(sweepFailures::lasting);
+        return context.transactions()
+                .misconfiguration()
+                .or(deliveryFailures::lasting)
+                .or(sweepFailures::lasting);
     }
 
     /** Offers lanes that have new messages, after their commit. Never blocks. */
@@ -150,11 +153,11 @@ public final class Relay {
             while (queue.running() > 0 && System.nanoTime() < deadline) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }
-            if (stopping != null) {
-                stopping.stop(Duration.ofSeconds(2));
-            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        if (stopping != null) {
+            stopping.stop(Duration.ofSeconds(2));
         }
         workers = null;
         memoryWaits.releaseAll();

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.relay;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.capacity.Concurrency;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.delivery.InboxDelivery;
@@ -75,11 +76,11 @@ final class RelayWorkers {
     }
 
     /** Interrupts the workers, and waits up to the timeout for them to end. */
-    void stop(Duration timeout) throws InterruptedException {
+    void stop(Duration timeout) {
         synchronized (this) {
             executor.shutdownNow();
         }
-        var unused = executor.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = Uninterruptibles.awaitTerminationUninterruptibly(executor, timeout);
     }
 
     private synchronized boolean isNeeded() {

@@ -17,11 +17,6 @@ import java.util.Set;
 @Internal
 public final class DatabaseFailures {
 
-    /** The advice for operators when a statement repeatedly breaks the connection; see {@link #breaksConnection}. */
-    public static final String TOO_LARGE =
-            "The database ends the connection over this statement, which may be too large."
-                    + " With MariaDB and MySQL set max_allowed_packet to 32 MB or more";
-
     /** SQLStates of a connection that could not be established. */
     private static final Set<String> NOT_CONNECTED = Set.of("08001", "08004");
 
@@ -43,11 +38,11 @@ public final class DatabaseFailures {
 
     /**
      * Classifies a failure by its innermost cause that is not of kind {@code PROCESS}. A failure that matches no
-     * {@link FailureRule}, or that {@link #breaksConnection}, is {@code PROCESS}.
+     * {@link FailureRule}, or that {@link #mayBeTooLarge}, is {@code PROCESS}.
      */
     public static FailureKind kind(Throwable failure) {
         FailureKind kind = FailureKind.PROCESS;
-        if (!breaksConnection(failure)) {
+        if (!mayBeTooLarge(failure)) {
             for (Throwable link : Causes.chain(failure)) {
                 FailureKind found = kindOf(link);
                 kind = found == FailureKind.PROCESS ? kind : found;
@@ -78,13 +73,34 @@ public final class DatabaseFailures {
     }
 
     /**
-     * Returns whether the connection broke during a statement. MariaDB and MySQL close it when a statement exceeds
-     * {@code max_allowed_packet}, often without an error message. A killed connection looks the same, so callers retry
-     * before they blame the statement.
+     * Returns whether a statement may have exceeded {@code max_allowed_packet}. MariaDB and MySQL then close the
+     * connection, often without an error message. A killed connection looks the same, so callers retry before they
+     * blame the statement. PostgreSQL has no such limit.
      */
+    static boolean mayBeTooLarge(Throwable failure) {
+        return breaksConnection(failure)
+                && Causes.chain(failure).stream()
+                        .noneMatch(link -> link.getClass().getName().startsWith("org.postgresql."));
+    }
+
+    /** Returns whether PostgreSQL has ended the session because its transaction was idle or open for too long. */
+    public static boolean isSessionTimeout(Throwable failure) {
+        return hasState(failure, "25P03") || hasState(failure, "25P04");
+    }
+
+    /** Returns whether the server lacks a statement that the driver has prepared, or has another under its name. */
+    static boolean losesPreparedStatements(Throwable failure) {
+        return hasState(failure, "26000") || hasState(failure, "42P05");
+    }
+
+    static boolean hasState(Throwable failure, String sqlState) {
+        return Causes.chain(failure).stream().anyMatch(link -> state(link).equals(sqlState));
+    }
+
+    /** Returns whether the connection broke during a statement, and not because of a session timeout. */
     public static boolean breaksConnection(Throwable failure) {
-        if (Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
-            return false; // connecting failed, so no statement was sent
+        if (isSessionTimeout(failure) || Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
+            return false; // if connecting failed, no statement was sent
         }
         return Causes.chain(failure).stream().anyMatch(link -> {
             Throwable cause = link.getCause();
@@ -126,7 +142,7 @@ public final class DatabaseFailures {
 
     /**
      * Summarizes a failure for the log: the root cause's type, its SQLState and, unless it may quote message data, the
-     * first line of its text. The rest is omitted because MyBatis appends the whole statement, which can have hundreds
+     * first line of its text, then any advice. The rest is omitted because MyBatis appends the whole statement, which can have hundreds
      * of rows, and databases append lines with values.
      */
     public static String summary(Throwable failure) {
@@ -134,7 +150,10 @@ public final class DatabaseFailures {
         String name = innermost.getClass().getSimpleName() + Causes.sqlState(innermost);
         String message =
                 String.valueOf(innermost.getMessage()).lines().findFirst().orElse("");
-        return mayQuote(innermost) ? name : name + ": " + Texts.storable(message, MAX_SUMMARY);
+        return (mayQuote(innermost) || innermost.getMessage() == null
+                        ? name
+                        : name + ": " + Texts.storable(message, MAX_SUMMARY))
+                + DatabaseAdvice.certain(failure).map(advice -> ". " + advice).orElse("");
     }
 
     /**

@@ -36,6 +36,11 @@ sealed interface FailureRule {
                     "PostgreSQL",
                     List.of("25P03", "25P04"),
                     "transaction timeout, or idle in it for too long"),
+            new BySqlState(
+                    INFRASTRUCTURE,
+                    "PostgreSQL",
+                    List.of("26000", "42P05"),
+                    "a pooler has lost or mixed up prepared statements"),
             new BySqlState(INFRASTRUCTURE, "any", List.of("55006"), "object in use"),
             new BySqlState(INFRASTRUCTURE, "PostgreSQL", List.of("55P03"), "lock not available, lock timeout"),
             new BySqlState(INFRASTRUCTURE, "PostgreSQL", List.of("XX001", "XX002"), "data or index corrupted"),

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -40,6 +41,7 @@ public final class InboxTransactions {
     private final CommandExecutor commandExecutor;
     private final InboxSession.ParkedListener listener;
     private final boolean readCommitted;
+    private final PoolerMismatch pooler = new PoolerMismatch();
 
     /**
      * Creates the transaction runner for an engine.
@@ -135,6 +137,11 @@ public final class InboxTransactions {
         }
     }
 
+    /** Returns the cause and its fix if a setting of the connection has recently failed transactions. Never blocks. */
+    public Optional<String> misconfiguration() {
+        return pooler.current();
+    }
+
     /** Returns false if the database can't be asked, so that the caller handles the original failure. */
     private boolean isConfirmed(Predicate<InboxSession> check) {
         try {
@@ -151,7 +158,9 @@ public final class InboxTransactions {
         } catch (RuntimeException thrown) {
             // When the rollback fails too, as on a broken connection, Spring throws that in place of the cause.
             Throwable cause = command.failure();
+            pooler.failed(thrown);
             if (cause != null && !Causes.chain(thrown).contains(cause)) {
+                pooler.failed(cause);
                 cause.addSuppressed(thrown);
                 Throwables.throwIfUnchecked(cause);
             }

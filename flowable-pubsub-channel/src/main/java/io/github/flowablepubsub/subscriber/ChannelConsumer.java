@@ -10,6 +10,7 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.LogLimit;
@@ -48,6 +49,7 @@ final class ChannelConsumer {
     private final IntakeContext context;
     private final PullContext pull;
     private final StreamFlowControl flow;
+    private final SubscriptionOrdering ordering = new SubscriptionOrdering();
 
     private final AtomicInteger outstanding = new AtomicInteger();
 
@@ -74,10 +76,14 @@ final class ChannelConsumer {
     /** The session that currently pulls messages; null while there is none. */
     private volatile @Nullable PullSession session;
 
-    /** Sessions that stopped pulling for a pause or a schema outage, and still have outstanding messages. */
+    /** Sessions that stopped pulling for a pause or an outage, and still have outstanding messages. */
     private final List<PullSession> draining = new CopyOnWriteArrayList<>();
 
     private volatile Instant nextStart = Instant.MIN;
+
+    /** Set while the consumer waits for the database's probe, and then connects. */
+    private final AtomicBoolean connecting = new AtomicBoolean();
+
     private final LogLimit<String> reminders = LogLimit.perMinute(1);
     private boolean failureReported;
 
@@ -152,17 +158,17 @@ final class ChannelConsumer {
                     .find(channel.id())
                     .map(context.reader().revisions()::outage)
                     .orElse(null);
+            String databaseOutage = intake.databaseWaits.outage(deliveryThreads());
             if (pause != null) {
                 pause(pause);
             } else if (schemaOutage != null) {
                 stopPulling();
                 become(State.CONNECTING, Instant.now(), schemaOutage);
+            } else if (databaseOutage != null) {
+                stopPulling();
+                become(State.RESTARTING, Instant.now(), databaseOutage);
             } else if (current == null) {
-                if (Instant.now().isAfter(nextStart)) {
-                    context.store().probe(); // outside the lock: it may block for the pool's timeout
-                    context.pauses().refresh(channel);
-                    connect();
-                }
+                connectAfterProbe();
             } else if (failure != null) {
                 throw failure;
             } else if (!connection().equals(current.connection)) {
@@ -175,8 +181,38 @@ final class ChannelConsumer {
         }
     }
 
+    /** Connects once the database accepts writes. Occupies no thread meanwhile, because the probe may block for long. */
+    private void connectAfterProbe() {
+        if (Instant.now().isAfter(nextStart) && connecting.compareAndSet(false, true)) {
+            try {
+                var unused = context.probe()
+                        .start()
+                        .whenCompleteAsync((any, failure) -> probed(failure), context.scheduler());
+            } catch (RuntimeException | Error e) {
+                connecting.set(false);
+                throw e;
+            }
+        }
+    }
+
+    private void probed(@Nullable Throwable failure) {
+        try {
+            if (failure == null) {
+                context.pauses().refresh(channel);
+                connect();
+            } else {
+                restart("the database takes no messages: " + DatabaseFailures.summary(failure));
+            }
+        } catch (Throwable e) {
+            restart(Causes.root(e).toString());
+        } finally {
+            connecting.set(false);
+        }
+    }
+
     private synchronized void connect() throws IOException {
         if (condition.state() == State.STOPPED
+                || session != null
                 || Instant.now().isBefore(nextStart)
                 || context.pauses().reason(channel.id()) != null) {
             return; // stopped, paused or failed again since the caller's check
@@ -193,7 +229,7 @@ final class ChannelConsumer {
 
     private List<SubscriberFactory.Built> subscribersFor(PullSession pulling) throws IOException {
         ConsumerSettings settings = channel.config().consumer();
-        List<MessageReceiver> receivers = Stream.generate(NackedKeys::new)
+        List<MessageReceiver> receivers = Stream.generate(() -> new NackedKeys(ordering))
                 .limit(settings.parallelPullCount())
                 .<MessageReceiver>map(nackedKeys -> (message, reply) -> receive(pulling, nackedKeys, message, reply))
                 .toList();
@@ -202,7 +238,7 @@ final class ChannelConsumer {
                 subscription,
                 settings,
                 flow.clientLimits(),
-                List.of(pulling.streams, flow),
+                List.of(pulling.streams, flow, ordering),
                 deliveryThreads());
         return pull.subscribers().build(source, receivers);
     }
@@ -233,7 +269,7 @@ final class ChannelConsumer {
         progress = outstanding.getAndIncrement() == 0 ? Instant.now() : progress;
         from.outstanding.incrementAndGet();
         int size = message.getSerializedSize();
-        Received received = new Received(
+        OutstandingMessage received = new OutstandingMessage(
                 message,
                 stalls.watch(message, reply),
                 () -> answered(from, size),
@@ -280,11 +316,11 @@ final class ChannelConsumer {
     }
 
     /**
-     * Returns whether the intake of an {@code afterStore} channel hangs. A database outage ends in nacks after one
+     * Returns whether the intake of an {@code afterStore} channel hangs. A database outage ends the session after one
      * timeout, so no ack or nack for twice that time means that a call does not return.
      */
     private boolean hangs() {
-        Duration longest = context.patience().multipliedBy(2);
+        Duration longest = context.databaseTimeout().multipliedBy(2);
         return channel.config().policy().ack() == Ack.AFTER_STORE
                 && outstanding.get() > 0
                 && progress.plus(longest).isBefore(Instant.now());

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.ChannelRegistry;
@@ -98,16 +99,12 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
 
     private void stop(List<Consumers> some) {
         ExecutorService threads = Executors.newCachedThreadPool(Threads.numbered("pubsub-stop-%d"));
-        try {
-            var unused = threads.invokeAll(some.stream()
-                    .flatMap(one -> one.all().stream())
-                    .map(consumer -> Executors.callable(consumer::stop))
-                    .toList());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            threads.shutdown();
-        }
+        some.stream()
+                .flatMap(one -> one.all().stream())
+                .forEach(consumer -> threads.execute(Threads.surviving(consumer::stop)));
+        threads.shutdown();
+        // An interrupt must not leave a consumer running, and each stop ends within its own timeouts.
+        Uninterruptibles.awaitTerminationUninterruptibly(threads);
         for (Consumers one : some) {
             ChannelId channel = one.channel().id();
             consumers.remove(channel);

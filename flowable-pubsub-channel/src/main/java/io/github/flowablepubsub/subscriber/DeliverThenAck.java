@@ -1,11 +1,15 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.DirectDelivery;
+import io.github.flowablepubsub.delivery.DirectDelivery.Result;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The intake for {@code policy.ack: afterCorrelation}. It delivers each message on the subscriber's callback thread,
@@ -17,82 +21,129 @@ final class DeliverThenAck extends MessageIntake {
 
     private volatile boolean stopping;
 
+    /** The {@code System.nanoTime()} of the last commit of a new message. */
+    private volatile long lastDelivery = System.nanoTime();
+
+    /** The threads that work on a message. Guarded by this intake's lock, so that no interrupt hits a later task. */
+    private final Set<Thread> busy = new HashSet<>();
+
     DeliverThenAck(ChannelId channel, IntakeContext context, DirectDelivery delivery) {
         super(channel, context);
         this.delivery = delivery;
     }
 
-    /**
-     * Does nothing, because this intake never restarts the subscriber. During a database outage, messages wait in the
-     * callback threads, and further ones queue behind them.
-     */
     @Override
-    void resume(Runnable restartSubscriber) {}
-
-    @Override
-    void add(Received received) {
+    void add(OutstandingMessage received) {
+        enter();
         try {
             if (!received.followsNacked()) {
-                deliverPatiently(received);
+                deliverWithRetries(received);
             }
         } finally {
+            leave();
             nackInOrder(List.of(received));
         }
     }
 
-    /**
-     * Delivers a message. Holds it for as long as the channel is paused or its schema revision is unavailable, and up
-     * to a timeout while the database is unavailable.
-     */
-    private void deliverPatiently(Received received) {
-        long end = System.nanoTime() + context.patience().toNanos();
-        while (!isStopped(received)) {
-            RegisteredChannel current = context.channels().find(channel).orElse(null);
-            DirectDelivery.Result result;
-            try {
-                result = current == null ? DirectDelivery.Result.REJECTED : deliver(current, received);
-            } catch (SchemaUnavailableException e) {
-                Uninterruptibles.sleepUninterruptibly(PAUSE);
-                end = System.nanoTime() + context.patience().toNanos();
-                continue;
-            }
-            if (result == DirectDelivery.Result.PAUSED) {
-                context.pauses().awaitResume(channel, () -> isStopped(received));
-                end = System.nanoTime() + context.patience().toNanos();
-            } else if (result == DirectDelivery.Result.DATABASE_AWAY && System.nanoTime() - end < 0) {
-                Uninterruptibles.sleepUninterruptibly(PAUSE);
-            } else {
-                return;
+    /** Delivers a message. Holds it while the channel is paused, or the database or the schema service fails. */
+    private void deliverWithRetries(OutstandingMessage received) {
+
+        try (DatabaseWaits.Wait wait = databaseWaits.begin(() -> isStopped(received))) {
+            boolean finished = false;
+            while (!finished && !isStopped(received)) {
+                finished = deliverOrWait(received, wait);
             }
         }
     }
 
-    private boolean isStopped(Received received) {
+    /** Returns false if the message needs another try. Otherwise it is acked, or the caller nacks it. */
+    private boolean deliverOrWait(OutstandingMessage received, DatabaseWaits.Wait wait) {
+        RegisteredChannel current = context.channels().find(channel).orElse(null);
+        if (current == null) {
+            return true;
+        }
+        Tried tried;
+        try {
+            tried = deliverWithinMemory(current, received);
+        } catch (SchemaUnavailableException e) {
+            wait.retryWithoutTimeout();
+            return false;
+        } catch (RuntimeException | OutOfMemoryError e) {
+            return givesUp(wait, e, false);
+        }
+        Result result = tried.result();
+        if (result instanceof DirectDelivery.Committed done) {
+            received.ack();
+            committed(done.stored());
+            if (!done.stored().fresh().isEmpty()) {
+                lastDelivery = System.nanoTime();
+            }
+        } else if (result instanceof DirectDelivery.Rejected rejected) {
+            delivery.report(tried.row(), rejected);
+        } else if (result instanceof DirectDelivery.Paused) {
+            context.pauses().awaitResume(channel, () -> isStopped(received));
+            wait.retryWithoutTimeout();
+            return false;
+        } else if (result instanceof DirectDelivery.DatabaseFailed failed) {
+            if (!wait.wasOverdueAt(lastDelivery)) {
+                return givesUp(wait, failed.failure(), failed.inProcess());
+            }
+            // The database takes other messages, so holding this one any longer would only block a thread.
+            delivery.report(tried.row(), failed.rejection());
+        }
+        return true;
+    }
+
+    /** Pauses before the next try, or returns true after it has given up all outstanding messages. */
+    private boolean givesUp(DatabaseWaits.Wait wait, Throwable failure, boolean inProcess) {
+        if (wait.retryAfter(failure, inProcess)) {
+            return false;
+        }
+        restartSubscriber();
+        return true;
+    }
+
+    private boolean isStopped(OutstandingMessage received) {
         return stopping
                 || received.session().isAbandoned()
                 || Thread.currentThread().isInterrupted();
     }
 
-    private DirectDelivery.Result deliver(RegisteredChannel current, Received received) {
+    private record Tried(NewMessage row, Result result) {}
+
+    private Tried deliverWithinMemory(RegisteredChannel current, OutstandingMessage received) {
         long bytes = received.size() + current.inflatedSize(received.message().getData());
         return context.capacity().delivering().withRoomFor(channel, bytes, () -> {
-            List<Item> read = read(current, List.of(received));
-            if (read == null) {
-                return DirectDelivery.Result.DATABASE_AWAY;
-            }
-            return delivery.deliver(read.get(0).row(), () -> isStopped(received), result -> {
-                received.ack();
-                committed(result);
-            });
+            NewMessage row = read(current, List.of(received)).get(0).row();
+            return new Tried(row, delivery.deliver(row, () -> isStopped(received)));
         });
     }
 
+    private synchronized void enter() {
+        busy.add(Thread.currentThread());
+    }
+
+    private synchronized void leave() {
+        busy.remove(Thread.currentThread());
+        var unused = Thread.interrupted(); // the thread belongs to the client library
+        notifyAll();
+    }
+
     /**
-     * Stops without waiting. The client library waits for running deliveries, and queued messages are nacked when they
-     * reach a callback thread.
+     * Waits for the running deliveries, and interrupts those that exceed the timeout. Queued messages are nacked when
+     * they reach a callback thread.
      */
     @Override
-    void stop(long timeoutMillis) {
+    synchronized void stop(long timeoutMillis) {
         stopping = true;
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        try {
+            while (!busy.isEmpty() && end - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        busy.forEach(Thread::interrupt);
     }
 }

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.pipeline.MessageReader;
+import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.MessageStore;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,15 +13,16 @@ import java.util.concurrent.ScheduledExecutorService;
 /**
  * The collaborators that all intakes of a node share.
  *
- * @param patience how long messages are held while the database is unavailable, before they are nacked
+ * @param databaseTimeout how long the database may fail the work on a message before its consumer stops pulling
  */
 @Internal
 public record IntakeContext(
         ChannelRegistry channels,
         MessageReader reader,
         MessageStore store,
+        DatabaseProbe probe,
         NodeCapacity capacity,
         ConsumerPauses pauses,
         EventPublisher events,
         ScheduledExecutorService scheduler,
-        Duration patience) {}
+        Duration databaseTimeout) {}

@@ -9,12 +9,13 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.DefinitionsUnavailableException;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
-import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
@@ -48,10 +49,10 @@ final class MessageConverter {
 
     private static final int MAX_ERROR = 2000;
 
-    private final MessageStore store;
+    private final DatabaseProbe probe;
 
-    MessageConverter(MessageStore store) {
-        this.store = store;
+    MessageConverter(DatabaseProbe probe) {
+        this.probe = probe;
     }
 
     /**
@@ -60,19 +61,21 @@ final class MessageConverter {
      * @throws RuntimeException if the database is unavailable, which says nothing about the message itself
      * @throws SchemaUnavailableException if the message's keys can't be read until its schema revision is fetched
      */
-    NewMessage convert(RegisteredChannel channel, Received received) {
+    NewMessage convert(RegisteredChannel channel, OutstandingMessage received) {
         for (int tries = 1; ; tries++) {
             try {
                 return read(channel, received);
-            } catch (SchemaUnavailableException e) {
+            } catch (SchemaUnavailableException | DefinitionsUnavailableException e) {
                 throw e;
             } catch (RuntimeException | Error e) {
                 if (tries < MAX_TRIES_OUT_OF_MEMORY && Causes.include(e, OutOfMemoryError.class)) {
                     Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(tries));
                 } else if (tries < MAX_TRIES && DatabaseFailures.isDatabasesFault(e)) {
-                    // Throws if the inbox's database is unavailable. Otherwise the failure may come from another
-                    // database, which the application's filter or deserializer queries.
-                    store.probe();
+                    // If the inbox's database works, the failure may come from another one, which the application's
+                    // filter or deserializer queries.
+                    if (!probe.succeeds()) {
+                        throw e;
+                    }
                 } else {
                     return unread(channel, received, e);
                 }
@@ -82,7 +85,7 @@ final class MessageConverter {
         }
     }
 
-    private static NewMessage read(RegisteredChannel channel, Received received) {
+    private static NewMessage read(RegisteredChannel channel, OutstandingMessage received) {
         Incoming incoming = incoming(received.message());
         KeyReader.Result read =
                 received.keys().read(channel, incoming, received.message().getOrderingKey());
@@ -97,7 +100,7 @@ final class MessageConverter {
      * Builds the row of a message whose keys could not be read. With {@code afterStore} it is stored raw, and rekeyed
      * before its delivery. With {@code afterCorrelation} the row carries a failure, so that the message is nacked.
      */
-    private NewMessage unread(RegisteredChannel channel, Received received, Throwable failure) {
+    private NewMessage unread(RegisteredChannel channel, OutstandingMessage received, Throwable failure) {
         String names = Causes.names(failure);
         if (isDirect(channel)) {
             Incoming incoming = incoming(received.message());
@@ -138,7 +141,7 @@ final class MessageConverter {
     }
 
     /** Builds a row that every database accepts: the body as bytes, and only the keys that come from attributes. */
-    NewMessage raw(RegisteredChannel channel, Received received) {
+    NewMessage raw(RegisteredChannel channel, OutstandingMessage received) {
         Incoming incoming = incoming(received.message());
         KeyReader.Result unread =
                 received.keys().unread(channel, incoming, received.message().getOrderingKey());

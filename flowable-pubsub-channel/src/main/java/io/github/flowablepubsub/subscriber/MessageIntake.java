@@ -6,9 +6,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
-import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.MessageStore;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,32 +22,33 @@ abstract class MessageIntake {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
 
-    /** The delay between two tries while the database or a schema revision is unavailable. */
-    static final Duration PAUSE = Duration.ofMillis(500);
-
     /** A received message and the inbox row that it was converted to. */
-    record Item(Received received, NewMessage row) {}
+    record Item(OutstandingMessage received, NewMessage row) {}
 
     final ChannelId channel;
     final IntakeContext context;
     final MessageConverter converter;
+    final DatabaseWaits databaseWaits;
     final AtomicLong stored = new AtomicLong();
     final AtomicLong duplicates = new AtomicLong();
     final AtomicLong nacked = new AtomicLong();
     volatile @Nullable Instant lastMessage;
+    private volatile Runnable restartSubscriber = () -> {};
+
     private final DuplicateCounter duplicateCounter;
 
     MessageIntake(ChannelId channel, IntakeContext context) {
         this.channel = channel;
         this.context = context;
-        this.converter = new MessageConverter(context.store());
+        this.converter = new MessageConverter(context.probe());
+        this.databaseWaits = new DatabaseWaits(channel, context);
         this.duplicateCounter = new DuplicateCounter(channel, context.store(), context.scheduler());
     }
 
     /**
      * Accepts a message on the subscriber's callback thread. The intake is then responsible for acking or nacking it.
      */
-    abstract void add(Received received);
+    abstract void add(OutstandingMessage received);
 
     /**
      * Prepares the intake for the messages of a new subscriber.
@@ -57,30 +56,30 @@ abstract class MessageIntake {
      * @param restartSubscriber stops that subscriber, and has another started once the database is available; the
      *     intake calls it before it nacks all outstanding messages
      */
-    abstract void resume(Runnable restartSubscriber);
+    void resume(Runnable restartSubscriber) {
+        this.restartSubscriber = restartSubscriber;
+    }
+
+    /** Stops the subscriber until the database is available. Its remaining messages are nacked. */
+    final void restartSubscriber() {
+        restartSubscriber.run();
+    }
 
     /** Stops the intake. Outstanding messages are finished within the timeout, or nacked. */
     abstract void stop(long timeoutMillis);
 
     /**
-     * Converts messages to rows with the currently deployed event definitions. Returns null if that fails, as when the
-     * database is unavailable.
+     * Converts messages to rows with the currently deployed event definitions.
      *
      * @throws SchemaUnavailableException if a message's schema revision is not available yet. The caller holds the
      *     messages without a timeout, because each nack would count towards dead-lettering
+     * @throws RuntimeException if the database fails
      */
-    final @Nullable List<Item> read(RegisteredChannel current, List<Received> messages) {
-        try {
-            context.reader().refresh();
-            return messages.stream()
-                    .map(received -> new Item(received, converter.convert(current, received)))
-                    .toList();
-        } catch (SchemaUnavailableException e) {
-            throw e;
-        } catch (RuntimeException | OutOfMemoryError e) {
-            log.warn("Can't read keys for channel {}: {}", channel, DatabaseFailures.summary(e));
-            return null;
-        }
+    final List<Item> read(RegisteredChannel current, List<OutstandingMessage> messages) {
+        context.reader().refresh();
+        return messages.stream()
+                .map(received -> new Item(received, converter.convert(current, received)))
+                .toList();
     }
 
     /** Counts and reports messages that were committed and acked. */
@@ -132,15 +131,15 @@ abstract class MessageIntake {
      * Nacks the messages that are not acked or nacked yet, and keeps later messages of their ordering keys from
      * overtaking them.
      */
-    final void nackInOrder(List<Received> messages) {
+    final void nackInOrder(List<OutstandingMessage> messages) {
         messages.stream().filter(received -> !received.answered().get()).forEach(received -> received.nackedKeys()
                 .add(received.message()));
         nackUnanswered(messages);
     }
 
     /** Nacks the messages that are not acked or nacked yet, and counts them. */
-    final void nackUnanswered(List<Received> messages) {
-        int count = (int) messages.stream().filter(Received::nack).count();
+    final void nackUnanswered(List<OutstandingMessage> messages) {
+        int count = (int) messages.stream().filter(OutstandingMessage::nack).count();
         if (count > 0) {
             nacked.addAndGet(count);
             context.events().measure(m -> m.nacked(channel, count));

@@ -21,8 +21,15 @@ final class NackedKeys {
             .<String, Set<String>>build()
             .asMap();
 
+    private final SubscriptionOrdering ordering;
+
+    NackedKeys(SubscriptionOrdering ordering) {
+        this.ordering = ordering;
+    }
+
+    /** Does nothing on a subscription without ordering, which would not redeliver the nacked message first. */
     void add(PubsubMessage message) {
-        if (!message.getOrderingKey().isEmpty()) {
+        if (ordering.isOrdered() && !message.getOrderingKey().isEmpty()) {
             nacked.computeIfAbsent(message.getOrderingKey(), any -> ConcurrentHashMap.newKeySet())
                     .add(message.getMessageId());
         }

@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.FailureKind;
@@ -8,6 +7,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.MessageStore;
@@ -38,8 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each subscription has one thread while messages arrive. It stores everything that is queued in one transaction, so
  * a single message is stored at once and a burst in few batches. A batch that fails is split until the bad message is
- * isolated. While the database is unavailable, messages wait here, bounded by flow control, and are nacked after a
- * timeout.
+ * isolated. While the database fails, messages wait here, bounded by flow control; see {@link DatabaseWaits}.
  */
 final class StoreThenAck extends MessageIntake {
 
@@ -59,7 +58,7 @@ final class StoreThenAck extends MessageIntake {
 
     private static final int MAX_NAMED = 20;
 
-    private final LinkedBlockingQueue<Received> incoming = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<OutstandingMessage> incoming = new LinkedBlockingQueue<>();
     private final Consumer<Collection<Lane>> relay;
     private final ExecutorService thread;
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -69,9 +68,7 @@ final class StoreThenAck extends MessageIntake {
      * Whether incoming messages are nacked instead of stored, so that they cannot overtake nacked messages of their
      * key.
      */
-    private volatile boolean givingBack;
-
-    private volatile Runnable restartSubscriber = () -> {};
+    private volatile boolean nacking;
 
     /** The ids and sizes of messages that the inbox could not store since they were last logged. */
     private final Map<String, Integer> unstorable = new LinkedHashMap<>();
@@ -92,9 +89,9 @@ final class StoreThenAck extends MessageIntake {
     }
 
     @Override
-    void add(Received received) {
+    void add(OutstandingMessage received) {
         incoming.add(received);
-        if (givingBack) {
+        if (nacking) {
             nackAll();
         } else {
             schedule();
@@ -127,8 +124,8 @@ final class StoreThenAck extends MessageIntake {
 
     @Override
     void resume(Runnable restartSubscriber) {
-        this.restartSubscriber = restartSubscriber;
-        givingBack = stopping;
+        super.resume(restartSubscriber);
+        nacking = stopping;
     }
 
     /** Stores the queued messages, and nacks those that are left after the timeout. */
@@ -139,32 +136,32 @@ final class StoreThenAck extends MessageIntake {
             schedule(); // its poll waits briefly for messages that the client library still hands over
             thread.shutdown();
             if (!thread.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
-                givingBack = true;
+                nacking = true;
                 thread.shutdownNow();
                 var unused = thread.awaitTermination(1, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        givingBack = true;
+        nacking = true;
         nackAll();
     }
 
     private void nackAll() {
-        List<Received> left = new ArrayList<>();
+        List<OutstandingMessage> left = new ArrayList<>();
         incoming.drainTo(left);
         nackUnanswered(left);
     }
 
     private void run() {
         while (true) {
-            List<Received> batch = nextBatch();
+            List<OutstandingMessage> batch = nextBatch();
             if (batch.isEmpty()) {
                 return;
             }
             try {
-                if (!givingBack) {
-                    storeWithPatience(withoutSuccessorsOfNacked(batch));
+                if (!nacking) {
+                    storeWithRetries(withoutSuccessorsOfNacked(batch));
                 }
             } catch (RuntimeException | Error e) {
                 log.error(
@@ -178,9 +175,9 @@ final class StoreThenAck extends MessageIntake {
         }
     }
 
-    private List<Received> withoutSuccessorsOfNacked(List<Received> batch) {
-        List<Received> storable = new ArrayList<>();
-        for (Received received : batch) {
+    private List<OutstandingMessage> withoutSuccessorsOfNacked(List<OutstandingMessage> batch) {
+        List<OutstandingMessage> storable = new ArrayList<>();
+        for (OutstandingMessage received : batch) {
             if (received.followsNacked()) {
                 nackInOrder(List.of(received));
             } else {
@@ -194,15 +191,15 @@ final class StoreThenAck extends MessageIntake {
      * Waits briefly for a message, and returns it with those queued behind it, up to the batch limits. Returns an empty
      * list if none arrives.
      */
-    private List<Received> nextBatch() {
-        List<Received> batch = new ArrayList<>();
+    private List<OutstandingMessage> nextBatch() {
+        List<OutstandingMessage> batch = new ArrayList<>();
         try {
-            Received next = incoming.poll(50, TimeUnit.MILLISECONDS);
+            OutstandingMessage next = incoming.poll(50, TimeUnit.MILLISECONDS);
             long bytes = 0;
             while (next != null) {
                 batch.add(next);
                 bytes += next.size();
-                Received another = incoming.peek();
+                OutstandingMessage another = incoming.peek();
                 boolean fits = another != null
                         && batch.size() < MessageStore.MAX_BATCH
                         && bytes + another.size() <= MAX_BATCH_BYTES;
@@ -215,99 +212,104 @@ final class StoreThenAck extends MessageIntake {
     }
 
     /**
-     * Stores a batch, and retries while the database is unavailable. After the timeout, or on a stop, it nacks all
-     * outstanding messages and restarts the subscriber. Waiting for a schema revision has no timeout. It also holds back
-     * later messages, which may have the same key.
+     * Stores a batch, and retries while the database or the schema service fails. That also holds back later messages,
+     * which may have the same key. When it gives up, it nacks all outstanding messages and restarts the subscriber.
      */
-    private void storeWithPatience(List<Received> batch) {
-        long deadline = System.nanoTime() + context.patience().toNanos();
-        List<Received> left = batch;
+    private void storeWithRetries(List<OutstandingMessage> batch) {
         refusedByHook.clear();
-        while (!left.isEmpty()) {
-            RegisteredChannel current = context.channels().find(channel).orElse(null);
-            try {
-                if (current == null || storeWithinMemory(current, left)) {
-                    return; // the batch is done or the channel is undeployed; the caller nacks what is left
-                }
-            } catch (SchemaUnavailableException e) {
-                deadline = System.nanoTime() + context.patience().toNanos();
+        try (DatabaseWaits.Wait wait = databaseWaits.begin(() -> stopping)) {
+            boolean finished = false;
+            while (!finished) {
+                finished = storeOrWait(unanswered(batch), wait);
             }
-            left = batch.stream().filter(received -> !received.answered().get()).toList();
-            if (stopping || System.nanoTime() > deadline) {
-                log.warn(
-                        "Channel {} can't store messages now; {} outstanding messages are nacked, Pub/Sub keeps them",
-                        channel,
-                        left.size() + incoming.size());
-                givingBack = true;
-                restartSubscriber.run();
-                nackUnanswered(left);
-                nackAll();
-                return;
-            }
-            Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
     }
 
-    private boolean storeWithinMemory(RegisteredChannel current, List<Received> messages) {
-        long bytes = messages.stream().mapToLong(Received::size).sum();
+    private static List<OutstandingMessage> unanswered(List<OutstandingMessage> batch) {
+        return batch.stream().filter(received -> !received.answered().get()).toList();
+    }
+
+    /** Returns false if the messages need another try. Otherwise the caller nacks those that are left. */
+    private boolean storeOrWait(List<OutstandingMessage> messages, DatabaseWaits.Wait wait) {
+        RegisteredChannel current = context.channels().find(channel).orElse(null);
+        boolean givesUp;
+        try {
+            if (current != null && !messages.isEmpty()) {
+                storeWithinMemory(current, messages);
+            }
+            return true;
+        } catch (SchemaUnavailableException e) {
+            wait.retryWithoutTimeout();
+            givesUp = stopping;
+        } catch (RuntimeException | OutOfMemoryError e) {
+            givesUp = stopping || !wait.retryAfter(e, false);
+        }
+        if (givesUp) {
+            giveUp(messages);
+        }
+        return givesUp;
+    }
+
+    private void giveUp(List<OutstandingMessage> messages) {
+        log.warn(
+                "Channel {} can't store messages now; {} outstanding messages are nacked, Pub/Sub keeps them",
+                channel,
+                unanswered(messages).size() + incoming.size());
+        nacking = true;
+        restartSubscriber();
+        nackUnanswered(messages);
+        nackAll();
+    }
+
+    private void storeWithinMemory(RegisteredChannel current, List<OutstandingMessage> messages) {
+        long bytes = messages.stream().mapToLong(OutstandingMessage::size).sum();
         // Bodies are inflated one at a time, so only the largest inflated size counts.
         long inflated = messages.stream()
                 .mapToLong(received -> current.inflatedSize(received.message().getData()))
                 .max()
                 .orElse(0);
-        return context.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
+        Duration took =
+                context.capacity().storing().withRoomFor(channel, bytes + inflated, () -> store(current, messages));
+        context.events().measure(m -> m.stored(channel, took));
     }
 
-    /** Converts messages to rows, then stores and acks them in order. Returns false if the database is unavailable. */
-    private boolean store(RegisteredChannel current, List<Received> messages) {
+    /** Converts messages to rows, then stores and acks them in order. Returns how long that took. */
+    private Duration store(RegisteredChannel current, List<OutstandingMessage> messages) {
         long start = System.nanoTime();
-        List<Item> items = read(current, messages);
-        boolean stored = items != null && storeOrSplit(current, items, false);
-        if (stored) {
-            Duration took = Duration.ofNanos(System.nanoTime() - start);
-            context.events().measure(m -> m.stored(channel, took));
-        }
-        return stored;
+        storeOrSplit(current, read(current, messages), false);
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     /**
      * Stores the items in one transaction. If that fails, it splits them until the bad message is isolated.
      *
      * @param finalTry whether a single message is nacked if it cannot be stored now
-     * @return false if the database is unavailable
+     * @throws RuntimeException if the database fails whatever the message
      */
-    private boolean storeOrSplit(RegisteredChannel current, List<Item> all, boolean finalTry) {
+    private void storeOrSplit(RegisteredChannel current, List<Item> all, boolean finalTry) {
         List<Item> items = all.stream()
                 .filter(item -> !refusedByHook.contains(item.row().lane()))
                 .toList();
         if (items.isEmpty()) {
-            return true; // the skipped messages are nacked at the end of the batch
+            return; // the skipped messages are nacked at the end of the batch
         }
         try {
             commitAndAck(current, items);
-            return true;
         } catch (RuntimeException | Error e) {
-            if (isAway(e, items)) {
-                log.warn(
-                        "Can't store {} messages of channel {}: {}",
-                        items.size(),
-                        channel,
-                        DatabaseFailures.summary(e));
-                log.debug("Failure of the store", e);
-                return false;
+            if (isOutage(e, items)) {
+                throw e;
             } else if (items.size() > 1) {
                 int half = items.size() / 2;
-                return storeOrSplit(current, items.subList(0, half), false)
-                        && storeOrSplit(current, items.subList(half, items.size()), false);
+                storeOrSplit(current, items.subList(0, half), false);
+                storeOrSplit(current, items.subList(half, items.size()), false);
             } else if (HookFailedException.isCauseOf(e)) {
                 refusedByHook.add(items.get(0).row().lane());
                 reportHookFailure(items.get(0), e);
-                return true;
             } else if (finalTry) {
-                giveBackUnstorable(items.get(0).received(), e);
-                return true;
+                nackUnstorable(items.get(0).received(), e);
+            } else {
+                storeOrSplit(current, List.of(forFinalTry(current, items.get(0), e)), true);
             }
-            return storeOrSplit(current, List.of(forFinalTry(current, items.get(0), e)), true);
         }
     }
 
@@ -315,14 +317,14 @@ final class StoreThenAck extends MessageIntake {
      * Returns whether a failure means that the database is unavailable. A statement that is too large also breaks the
      * connection, so a probe distinguishes the two.
      */
-    private boolean isAway(Throwable failure, List<Item> items) {
+    private boolean isOutage(Throwable failure, List<Item> items) {
         if (HookFailedException.isCauseOf(failure)) {
             return DatabaseFailures.kind(failure) != FailureKind.PROCESS
-                    || context.store().isAway();
+                    || !context.probe().succeeds();
         }
         long bytes = items.stream().mapToLong(item -> item.received().size()).sum();
         boolean tooLarge = bytes >= LARGE && DatabaseFailures.breaksConnection(failure);
-        return tooLarge ? context.store().isAway() : DatabaseFailures.isDatabasesFault(failure);
+        return tooLarge ? !context.probe().succeeds() : DatabaseFailures.isDatabasesFault(failure);
     }
 
     /**
@@ -344,7 +346,7 @@ final class StoreThenAck extends MessageIntake {
      * Nacks a message that the inbox cannot store; later messages of its key are still stored. Pub/Sub may redeliver it
      * in a tight loop, so such messages share one log line a minute.
      */
-    private void giveBackUnstorable(Received received, Throwable failure) {
+    private void nackUnstorable(OutstandingMessage received, Throwable failure) {
         nackUnanswered(List.of(received));
         if (unstorable.size() < MAX_NAMED) {
             unstorable.put(received.message().getMessageId(), received.size());
@@ -355,7 +357,7 @@ final class StoreThenAck extends MessageIntake {
                             + " retry policy's back-off. Later messages are delivered before them. Ids and bytes: {}. {}{}",
                     channel,
                     unstorable,
-                    DatabaseFailures.breaksConnection(failure) ? DatabaseFailures.TOO_LARGE + ". " : "",
+                    DatabaseAdvice.of(failure).map(advice -> advice + ". ").orElse(""),
                     DatabaseFailures.summary(failure));
             unstorable.clear();
         }

@@ -100,7 +100,8 @@ public final class BillingLab implements AutoCloseable {
         server.createTopic(DEAD_LETTERS);
     }
 
-    private static String receive(String event) {
+    /** Waits for an event of the order, and copies its text to the variable {@code text}. */
+    public static String receive(String event) {
         return Models.catchEvent(event, event)
                 .replace(
                         "</extensionElements>",

@@ -53,6 +53,29 @@ class NackOrderTest {
         }
     }
 
+    /** Without ordering, Pub/Sub does not redeliver the nacked message first, so its successors must not wait for it. */
+    @Test
+    void onASubscriptionWithoutOrderingASuccessorGoesBeforeAnEarlyMessage() {
+        try (BillingLab lab = new BillingLab()) {
+            lab.channel(
+                    "orders",
+                    BillingLab.DIRECT,
+                    "{}",
+                    SubscriptionOptions.DEFAULT
+                            .withRetryPolicy(Duration.ofSeconds(2))
+                            .withDeadLetterTopic(BillingLab.DEAD_LETTERS, 5));
+            lab.start("A-1");
+            lab.server.publish(
+                    "orders", ByteString.copyFromUtf8(BillingLab.body("shipped", "A-1", "early")), Map.of(), "A-1");
+            soon().until(() -> lab.stats("orders").nacks() == 1);
+
+            publish(lab, "late");
+
+            soon().until(() -> lab.stats("orders").unacked() == 0);
+            assertThat(lab.billed).containsExactly("A-1 late", "A-1 early");
+        }
+    }
+
     /** Each stream has its own queue for a key, so copies from before and after a nack are handled side by side. */
     @Test
     @Tag("extended")

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param session the session that received the message
  * @param nackedKeys the nacked ordering keys of the stream that received the message
  */
-record Received(
+record OutstandingMessage(
         PubsubMessage message,
         AckReplyConsumer reply,
         Runnable onAnswer,

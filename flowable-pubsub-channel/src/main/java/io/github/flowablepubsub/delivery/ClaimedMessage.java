@@ -1,0 +1,174 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.github.flowablepubsub.capacity.MessageMemory;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.LostRaceException;
+import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.ParsedMessage;
+import io.github.flowablepubsub.store.InboxMapper;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.RowChange;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open row that a delivery has read under the lock of its lane. It loads and parses the message on first use, and
+ * writes what becomes of the row. Confined to the delivering thread.
+ */
+final class ClaimedMessage {
+
+    private final DeliveryContext context;
+    private final Correlator correlator;
+    private final RegisteredChannel channel;
+    private final InboxRow row;
+    private final BodyReservation memory;
+
+    private @Nullable Incoming incoming;
+    private @Nullable ParsedMessage parsed;
+
+    ClaimedMessage(DeliveryContext context, RegisteredChannel channel, InboxRow row, BodyReservation memory) {
+        this.context = context;
+        this.correlator = context.correlator();
+        this.channel = channel;
+        this.row = row;
+        this.memory = memory;
+    }
+
+    InboxRow row() {
+        return row;
+    }
+
+    /**
+     * Reserves memory for a large body, including its inflated size.
+     *
+     * @throws BodyReservation.NotGrantedException if the memory is not available now
+     */
+    void reserveMemory(InboxSession session) {
+        memory.growTo(row.bodyBytes());
+        byte[] body = row.bodyBytes() > MessageMemory.SMALL ? load(session).body() : row.payloadBytes();
+        memory.growTo(row.bodyBytes() + inflatedSize(body));
+    }
+
+    private long inflatedSize(byte @Nullable [] body) {
+        return body == null ? 0 : channel.inflatedSize(UnsafeByteOperations.unsafeWrap(body));
+    }
+
+    Incoming load(InboxSession session) {
+        if (incoming == null) {
+            incoming = row.incoming(session);
+        }
+        return incoming;
+    }
+
+    ParsedMessage parse(InboxSession session) {
+        if (parsed == null) {
+            parsed = correlator.parseOnce(channel, load(session));
+        }
+        return parsed;
+    }
+
+    /** Frees the parsed events after a failure, because they may have filled the heap. */
+    void forgetEvents() {
+        parsed = null;
+    }
+
+    /** Returns the outcome of a message that gets no search for receivers, because it has expired or lost its body. */
+    Optional<Outcome> outcomeWithoutSearch(InboxSession session) {
+        if (row.expired()
+                && new Expiry(session, row, channel)
+                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(parse(session), time))) {
+            String event = String.valueOf(row.eventKey());
+            return Optional.of(
+                    row.reason() == Reason.NO_EVENT_DEFINITION
+                            ? Outcome.unknownEvent(event)
+                            : Outcome.noMatch("event " + event, null));
+        }
+        if (row.cleared()) {
+            return Optional.of(Outcome.undelivered(
+                    Reason.UNREADABLE,
+                    "The message was finished, and its body cleared after the retention period;"
+                            + " to have it delivered, publish it again"));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether no older message of the lane must go first. */
+    boolean isNext(InboxSession session, LaneOrder order) {
+        return order.isNext(row, older -> mayHaveReceiver(session, older));
+    }
+
+    /**
+     * Returns whether an older waiting message has a receiver now. Also returns true if the check fails: the older
+     * message then gets its own attempt, which records the error.
+     */
+    private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
+        memory.growTo(older.bodyBytes());
+        InboxMessage message = session.operators().message(older.id());
+        InboxContent content = session.operators().content(older.id());
+        if (message == null || content == null) {
+            return false;
+        }
+        memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
+        try {
+            Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
+            return correlator.reasonToWait(correlator.parseOnce(channel, olderMessage)) == null;
+        } catch (RuntimeException | LinkageError e) {
+            return true;
+        }
+    }
+
+    /** Returns why the message would have to wait now, or null if it has a receiver. Runs its own transaction. */
+    @Nullable
+    Reason reasonToWait() {
+        return context.transactions().call(session -> correlator.reasonToWait(parse(session)));
+    }
+
+    /** Computes the row change for an outcome, from the message's time to live and the channel's policy. */
+    RowChange decide(InboxSession session, Outcome outcome) {
+        Expiry expiry = new Expiry(session, row, channel);
+        Decision.Facts facts = new Decision.Facts(
+                row,
+                outcome instanceof Outcome.Delivered
+                        ? row.now()
+                        : expiry.end(), // saves the expiry queries for a delivered message
+                expiry.timeToLive(),
+                ThreadLocalRandom.current().nextDouble(),
+                () -> correlator.diagnose(session, channel, row));
+        return Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
+    }
+
+    /**
+     * Updates the row.
+     *
+     * @throws LostRaceException if the row has changed since it was read
+     */
+    void write(InboxSession session, RowChange change) {
+        if (!session.change(row, change)) {
+            throw new LostRaceException("Inbox row changed while it was worked on (" + row.describe()
+                    + ", read as OPEN with " + row.attempts() + " attempts); nothing was done, it is looked at again");
+        }
+    }
+
+    /** Returns whether the row has been changed as described since it was read. */
+    boolean isStoredAs(InboxSession session, RowChange change) {
+        InboxMessage stored = session.operators().message(row.id());
+        return stored != null
+                && stored.state() == change.state()
+                && !stored.seen().equals(row.seen());
+    }
+
+    /** Logs and publishes a change of the row. Call it after the commit. */
+    void report(RowChange change, Duration took) {
+        boolean job = channel.config().policy(row.eventKey()).parking().deadLetterJob();
+        context.reporter().changed(row, change, took, job);
+    }
+}

@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.pipeline;
+
+import io.github.flowablepubsub.Internal;
+import org.flowable.common.engine.api.FlowableException;
+
+/** Signals that the database failed the plugin's own query for an event definition. That says nothing about the message. */
+@Internal
+public final class DefinitionsUnavailableException extends FlowableException {
+
+    private static final long serialVersionUID = 1L;
+
+    DefinitionsUnavailableException(RuntimeException cause) {
+        super("The event definitions can't be read", cause);
+        setLogged(false);
+    }
+}

@@ -1,0 +1,48 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import java.util.Optional;
+
+/** Names the setting to change for those database failures that a setting causes. */
+@Internal
+public final class DatabaseAdvice {
+
+    static final String PREPARED_STATEMENTS =
+            "The database has lost or mixed up the driver's prepared statements, as it"
+                    + " does behind PgBouncer in transaction mode. Add prepareThreshold=0 to the JDBC URL";
+
+    private static final String IDLE_TIMEOUT =
+            "PostgreSQL has ended the transaction. Set idle_in_transaction_session_timeout above the longest process"
+                    + " step, or make that step asynchronous";
+
+    private static final String TRANSACTION_TIMEOUT =
+            "PostgreSQL has ended the transaction. Set transaction_timeout above the longest delivery";
+
+    private static final String TOO_LARGE =
+            "The database ends the connection over this statement, which may be too large."
+                    + " With MariaDB and MySQL set max_allowed_packet to 32 MB or more";
+
+    /** A server that has ended a session may reset the connection before the driver has read the reason. */
+    private static final String CONNECTION_ENDED = "The connection to PostgreSQL has ended without a reason. If that"
+            + " happens after a long step, the cause may be idle_in_transaction_session_timeout or a proxy's timeout";
+
+    private DatabaseAdvice() {}
+
+    /** Returns the advice for a failure of a delivery or of storing a message, without a full stop. */
+    public static Optional<String> of(Throwable failure) {
+        if (DatabaseFailures.breaksConnection(failure)) {
+            return Optional.of(DatabaseFailures.mayBeTooLarge(failure) ? TOO_LARGE : CONNECTION_ENDED);
+        }
+        return certain(failure);
+    }
+
+    /** Returns the advice for a failure whose SQLState names its cause. */
+    static Optional<String> certain(Throwable failure) {
+        if (DatabaseFailures.hasState(failure, "25P03")) {
+            return Optional.of(IDLE_TIMEOUT);
+        } else if (DatabaseFailures.hasState(failure, "25P04")) {
+            return Optional.of(TRANSACTION_TIMEOUT);
+        }
+        return DatabaseFailures.losesPreparedStatements(failure) ? Optional.of(PREPARED_STATEMENTS) : Optional.empty();
+    }
+}

@@ -1,0 +1,77 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.support.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that the database accepts writes; a read would also succeed on a replica. All callers of a node share one
+ * running probe, so an outage costs one thread and one connection however many consumers there are. Thread safe.
+ */
+@Internal
+public final class DatabaseProbe {
+
+    /** How long a failure answers further callers, because a refused connection fails at once. */
+    private static final Duration FAILURE_HOLDS = Duration.ofSeconds(1);
+
+    /** A probe that hangs on a dead connection is given up after this time, so that the next can take another. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final InboxTransactions transactions;
+    private final ThreadFactory threads = Threads.named("pubsub-probe");
+
+    private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(true);
+    private volatile Instant failedAt = Instant.MIN;
+
+    public DatabaseProbe(InboxTransactions transactions) {
+        this.transactions = transactions;
+    }
+
+    /** Starts a probe or joins the running one, and returns its future, which fails if the write does. Never blocks. */
+    public synchronized CompletableFuture<?> start() {
+        boolean justFailed = latest.isCompletedExceptionally()
+                && failedAt.isAfter(Instant.now().minus(FAILURE_HOLDS));
+        if (latest.isDone() && !justFailed) {
+            latest = CompletableFuture.supplyAsync(
+                            this::write, task -> threads.newThread(task).start())
+                    .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        return latest;
+    }
+
+    /** Waits for a probe, and returns whether it succeeded. Returns false at once if the thread is interrupted. */
+    public boolean succeeds() {
+        try {
+            start().get();
+            return true;
+        } catch (ExecutionException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private boolean write() {
+        Lane lane = new Lane(ChannelId.UNIQUE_STARTS, "probe " + UUID.randomUUID());
+        try {
+            return transactions.call(session -> {
+                session.inbox().createLanes(List.of(lane));
+                session.cleanup().removeLanes(lane.channel(), List.of(lane.orderKey()));
+                return true;
+            });
+        } catch (RuntimeException e) {
+            failedAt = Instant.now();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.support.LogLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers that a pooler has lost the driver's prepared statements. That fails only some transactions, so the successes
+ * in between must not make the node look healthy. Thread safe.
+ */
+final class PoolerMismatch {
+
+    private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
+
+    private static final Duration REPORTED_FOR = Duration.ofMinutes(5);
+
+    private final LogLimit<String> lines = LogLimit.perMinute(1);
+    private volatile Instant lastSeen = Instant.MIN;
+
+    void failed(Throwable failure) {
+        if (DatabaseFailures.losesPreparedStatements(failure)) {
+            lastSeen = Instant.now();
+            if (lines.allows(DatabaseAdvice.PREPARED_STATEMENTS)) {
+                log.error("{}. Until then, a process step may run twice", DatabaseAdvice.PREPARED_STATEMENTS);
+            }
+        }
+    }
+
+    /** Returns the cause and its fix, if it has failed a transaction recently. */
+    Optional<String> current() {
+        return lastSeen.isAfter(Instant.now().minus(REPORTED_FOR))
+                ? Optional.of(DatabaseAdvice.PREPARED_STATEMENTS)
+                : Optional.empty();
+    }
+}
