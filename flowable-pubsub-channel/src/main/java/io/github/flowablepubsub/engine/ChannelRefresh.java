@@ -7,6 +7,7 @@ import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
@@ -26,6 +27,9 @@ final class ChannelRefresh {
 
     /** Whether a channel may have been undeployed since the last warning. */
     private volatile boolean undeployed;
+
+    /** Whether a retry is scheduled. All failed refreshes share one. */
+    private final AtomicBoolean retryPending = new AtomicBoolean();
 
     ChannelRefresh(Components node, EventRegistryEngineConfiguration registry, BooleanSupplier running) {
         this.node = node;
@@ -70,8 +74,15 @@ final class ChannelRefresh {
             }
         } catch (RuntimeException e) {
             log.warn("Can't read the deployed channels; trying again in {}: {}", RETRY, DatabaseFailures.summary(e));
-            schedule(this::refresh, RETRY);
+            if (retryPending.compareAndSet(false, true)) {
+                schedule(this::retry, RETRY);
+            }
         }
+    }
+
+    private void retry() {
+        retryPending.set(false);
+        refresh();
     }
 
     private void schedule(Runnable task, Duration delay) {
