@@ -1,0 +1,174 @@
+package io.github.flowablepubsub.sweep;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.reflect.Reflection;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import javax.sql.DataSource;
+
+/**
+ * A data source that records its statements and commits, and fails a chosen one. As on PostgreSQL, a failure aborts its transaction.
+ * A lost connection also fails the rollback.
+ */
+final class FailingDatabase {
+
+    private static final Duration A_WHILE = Duration.ofMillis(1200);
+
+    /** Begins the name of the moment at which a commit has succeeded, but the driver has not heard of it. */
+    static final String ANSWER = "answer to the ";
+
+    /**
+     * One call in a step of the story.
+     *
+     * @param name the statement, or the commit with the last statement of its transaction
+     * @param occurrence counts the calls of this name within the step, from 1
+     * @param periodic whether a timer made the call, so that it may also occur in any other step
+     */
+    record Call(String name, int occurrence, boolean periodic) {}
+
+    private final List<Call> calls = new ArrayList<>();
+    private final Multiset<String> occurrences = HashMultiset.create();
+    private Call target;
+    private Fault fault;
+    private Instant failedAt;
+    private volatile Instant lastWork = Instant.MIN;
+
+    /** Starts a step, in which this call fails; none if it is null. */
+    synchronized void begin(Call failing, Fault how) {
+        calls.clear();
+        occurrences.clear();
+        target = failing;
+        fault = how;
+        failedAt = null;
+    }
+
+    synchronized List<Call> calls() {
+        return List.copyOf(calls);
+    }
+
+    synchronized boolean hasFailed() {
+        return failedAt != null;
+    }
+
+    /** Returns whether only timers have used the database for a moment. */
+    boolean isQuiet() {
+        return lastWork.isBefore(Instant.now().minusMillis(60));
+    }
+
+    private synchronized Fault faultOf(String name) {
+        boolean periodic = Thread.currentThread().getName().matches("pubsub-(sweep|scheduler)|.*(acquire|reset).*");
+        if (!periodic) {
+            lastWork = Instant.now();
+        }
+        Call call = new Call(name, occurrences.add(name, 1) + 1, periodic);
+        calls.add(call);
+        if (target == null) {
+            return null;
+        } else if (name.equals(target.name()) && call.occurrence() == target.occurrence()) {
+            failedAt = Instant.now();
+            return fault;
+        }
+        boolean lasts =
+                fault.lasting() && failedAt != null && failedAt.plus(A_WHILE).isAfter(Instant.now());
+        return lasts && fault.spreads(target.name(), name) ? fault : null;
+    }
+
+    DataSource wrap(DataSource source) {
+        return Reflection.newProxy(DataSource.class, (self, method, arguments) -> {
+            Object result = invoke(source, method, arguments);
+            return result instanceof Connection connection
+                    ? Reflection.newProxy(Connection.class, new FailingConnection(connection))
+                    : result;
+        });
+    }
+
+    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    private final class FailingConnection implements InvocationHandler {
+        private final Connection connection;
+        private String lastStatement = "nothing";
+        private boolean lost;
+        private SQLException aborted;
+
+        FailingConnection(Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
+            String name = method.getName();
+            if (lost && name.matches("prepareStatement|createStatement|commit|rollback")) {
+                throw new SQLException("The connection is closed", "08003");
+            } else if (name.equals("commit")) {
+                commit();
+                return null;
+            } else if (name.equals("rollback")) {
+                aborted = null;
+            }
+            Object result = FailingDatabase.invoke(connection, method, arguments);
+            return name.equals("prepareStatement") ? statement(result, (String) arguments[0]) : result;
+        }
+
+        private void commit() throws SQLException {
+            String name = "commit after " + lastStatement;
+            lastStatement = "nothing";
+            try {
+                pass(name);
+            } finally {
+                aborted = null; // a failed commit ends its transaction
+            }
+            connection.commit();
+            Fault answer = faultOf(ANSWER + name);
+            if (answer != null && answer.cause() == Fault.Cause.LOST_CONNECTION) {
+                fail(answer);
+            }
+        }
+
+        private PreparedStatement statement(Object statement, String sql) {
+            String name = sql.replaceAll("(?s)/\\*.*?\\*/", " ")
+                    .replaceAll("\\s+", " ")
+                    .trim()
+                    .toLowerCase(Locale.ROOT);
+            return Reflection.newProxy(PreparedStatement.class, (self, method, arguments) -> {
+                if (method.getName().startsWith("execute")) {
+                    pass(name);
+                    lastStatement = name;
+                }
+                return FailingDatabase.invoke(statement, method, arguments);
+            });
+        }
+
+        private void pass(String name) throws SQLException {
+            if (aborted != null) {
+                throw new SQLException("The transaction is aborted", "25P02", aborted);
+            }
+            Fault due = faultOf(name);
+            if (due != null) {
+                fail(due);
+            }
+        }
+
+        private void fail(Fault due) throws SQLException {
+            connection.rollback();
+            lost = due.cause() == Fault.Cause.LOST_CONNECTION;
+            aborted = due.exception();
+            throw aborted;
+        }
+    }
+}

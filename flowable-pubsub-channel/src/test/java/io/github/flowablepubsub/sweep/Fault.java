@@ -1,0 +1,43 @@
+package io.github.flowablepubsub.sweep;
+
+import java.io.EOFException;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** How the database fails at one call: only there, or from there on for a while. */
+record Fault(Fault.Cause cause, boolean lasting) {
+
+    static List<Fault> all() {
+        return Stream.of(Cause.values())
+                .flatMap(cause -> Stream.of(new Fault(cause, false), new Fault(cause, true)))
+                .toList();
+    }
+
+    enum Cause {
+        LOST_CONNECTION,
+        TIMEOUT,
+        FULL_DISK
+    }
+
+    SQLException exception() {
+        return switch (cause) {
+            case LOST_CONNECTION -> new SQLException("The connection is lost", "08006", new EOFException());
+            case TIMEOUT -> new SQLTimeoutException("The statement has timed out", "57014");
+            case FULL_DISK -> new SQLException("The disk is full", "53100");
+        };
+    }
+
+    /**
+     * Returns whether a lasting fault that began at one call also fails another. A full disk spares the table of lanes, whose pages
+     * have room, so that the plugin's probe succeeds.
+     */
+    boolean spreads(String first, String other) {
+        return switch (cause) {
+            case LOST_CONNECTION -> true;
+            case TIMEOUT -> other.equals(first);
+            case FULL_DISK -> other.equals(first) || (other.startsWith("insert") && !other.contains("flw_pubsub_lane"));
+        };
+    }
+}

@@ -1,0 +1,116 @@
+package io.github.flowablepubsub.sweep;
+
+import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
+import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.delegate.JavaDelegate;
+
+/** A node on a failing database, with an order process that records in a variable which messages it has received. */
+final class Shop implements AutoCloseable {
+
+    static final String SUBSCRIPTION = "orders-sub";
+
+    final PubSubServer server = PubSubServer.start();
+    final Database database = TestDatabase.H2.create();
+    final InboxTable inbox = new InboxTable(database);
+    final FailingDatabase failing = new FailingDatabase();
+    final Ack ack;
+    final Node node;
+
+    /** The texts of the messages whose step fails at its next run. */
+    final Set<String> flaky = ConcurrentHashMap.newKeySet();
+
+    Shop(Ack ack) {
+        this.ack = ack;
+        server.createTopic("dead-letters");
+        server.createSubscription("dead-letters-sub", "dead-letters");
+        server.createTopic("invoices");
+        server.createSubscription("invoices-sub", "invoices");
+        server.createTopic("orders");
+        server.createSubscription(
+                SUBSCRIPTION,
+                "orders",
+                SubscriptionOptions.ordered()
+                        .withRetryPolicy(Duration.ofMillis(400))
+                        .withDeadLetterTopic("dead-letters", 100));
+        PubSubSettings settings = Node.settings(server.endpoint())
+                .setSweepInterval(Duration.ofMillis(300))
+                .setDatabasePatience(Duration.ofMillis(300));
+        node = Node.start(database, settings, engine -> {
+            engine.setDataSource(failing.wrap(database.pool()));
+            engine.setIdGenerator(new StrongUuidGenerator());
+            engine.setBeans(Map.of("record", (JavaDelegate) this::recordMessage));
+        });
+        hurryJobs();
+        deploy();
+    }
+
+    /** By default, Flowable releases a job that a failure has left locked only after an hour. */
+    private void hurryJobs() {
+        var engine = node.engine.getProcessEngineConfiguration();
+        engine.setAsyncFailedJobWaitTime(1);
+        var executor = engine.getAsyncExecutor();
+        executor.shutdown();
+        executor.setAsyncJobLockTimeInMillis(3000);
+        executor.setTimerLockTimeInMillis(3000);
+        executor.setResetExpiredJobsInterval(700);
+        executor.setDefaultAsyncJobAcquireWaitTimeInMillis(700);
+        executor.setDefaultTimerJobAcquireWaitTimeInMillis(700);
+        executor.start();
+    }
+
+    private void deploy() {
+        String policy = """
+                {"ack": "%s", "deduplication": {"key": "payload:text"} %s}"""
+                .formatted(
+                        ack == Ack.AFTER_STORE ? "afterStore" : "afterCorrelation",
+                        ack == Ack.AFTER_STORE
+                                ? """
+                                , "retry": {"initialDelay": "PT0.05S", "maxDelay": "PT0.3S"},
+                                "events": {"cancelled": {"buffer": {"timeToLive": "PT0.3S"}}}"""
+                                : "");
+        Map<String, String> files = new HashMap<>();
+        Stream.of("paid", "packed", "shipped", "corrected", "closed", "cancelled", "invoiced")
+                .forEach(event -> files.put(event + ".event", Models.event(event)));
+        files.put("orders.channel", Models.channel("orders", SUBSCRIPTION, policy, "{\"jsonField\": \"type\"}", ""));
+        files.put("invoices.channel", Models.outbound("invoices", "{}"));
+        node.deployEvents(files);
+
+        Stream<String> waits = Stream.of("paid", "packed", "shipped", "corrected", "closed")
+                .filter(event -> ack == Ack.AFTER_STORE || !event.equals("corrected"))
+                .flatMap(event -> Stream.of(BillingLab.receive(event), Models.service("after-" + event, "record")));
+        Stream<String> end = Stream.of(Models.sendTask("send", "invoiced", "invoices", ""), Models.userTask("archive"));
+        node.deployProcess(Models.chain("order", Stream.concat(waits, end).toArray(String[]::new)));
+    }
+
+    private void recordMessage(DelegateExecution execution) {
+        String text = (String) execution.getVariable("text");
+        if (flaky.remove(text)) {
+            throw new IllegalStateException("The step fails once");
+        }
+        execution.setVariable("received", execution.getVariable("received") + text + ";");
+    }
+
+    @Override
+    public void close() {
+        failing.begin(null, null);
+        node.close();
+        server.close();
+        database.update("drop all objects");
+    }
+}
