@@ -84,8 +84,8 @@ interface PullContract extends Contract {
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setAckDeadlineSeconds(10)));
             clients.publish(message("a"));
-            ReceivedMessage first = pulls.one();
             long start = System.nanoTime();
+            ReceivedMessage first = pulls.one();
             ReceivedMessage second = pulls.one();
             assertThat(second.getMessage()).isEqualTo(first.getMessage());
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(9));

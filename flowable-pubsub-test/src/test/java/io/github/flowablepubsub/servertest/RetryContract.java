@@ -11,10 +11,14 @@ import com.google.pubsub.v1.RetryPolicy;
 import com.google.pubsub.v1.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The delay before a message is delivered again. */
+/**
+ * The delay before a message is delivered again. Each measurement starts before the request that causes the delay, so a
+ * busy machine can only make it longer. An upper bound therefore applies to the shortest of several measurements.
+ */
 interface RetryContract extends Contract {
 
     @Test
@@ -22,14 +26,13 @@ interface RetryContract extends Contract {
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setRetryPolicy(policy(1, 2))));
             clients.publish(message("a"));
-            List<Duration> delays = delaysAfterNacks(pulls, 3);
-            Duration first = delays.get(0);
-            Duration second = delays.get(1);
-            Duration third = delays.get(2);
-            assertThat(second).isBetween(Duration.ofMillis(1700), Duration.ofSeconds(4));
-            assertThat(third).isBetween(Duration.ofMillis(1700), Duration.ofSeconds(4));
+            List<Duration> delays = delaysAfterNacks(pulls, 4);
+            assertThat(delays.subList(1, 4))
+                    .allSatisfy(delay -> assertThat(delay).isGreaterThan(Duration.ofMillis(1700)));
+            // Without a maximum, these would take 4 and 8 seconds.
+            assertThat(Collections.min(delays.subList(2, 4))).isLessThan(Duration.ofSeconds(4));
             assumeWithout(Gap.FIRST_RETRY_NOT_DELAYED);
-            assertThat(first).isBetween(Duration.ofMillis(900), Duration.ofSeconds(3));
+            assertThat(delays.get(0)).isGreaterThan(Duration.ofMillis(900));
         }
     }
 
@@ -40,11 +43,14 @@ interface RetryContract extends Contract {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setRetryPolicy(policy(2, 2))));
             clients.publish(message("a"));
             ReceivedMessage received = pulls.one();
-            long start = System.nanoTime();
-            pulls.extend(1, received);
-            pulls.one();
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isBetween(Duration.ofMillis(2900), Duration.ofSeconds(5));
+            List<Duration> delays = new ArrayList<>();
+            for (int i = 0; i < 2; i++) {
+                long start = System.nanoTime();
+                pulls.extend(1, received);
+                received = pulls.one();
+                delays.add(Duration.ofNanos(System.nanoTime() - start));
+            }
+            assertThat(Collections.min(delays)).isBetween(Duration.ofMillis(2900), Duration.ofSeconds(5));
         }
     }
 
@@ -67,16 +73,17 @@ interface RetryContract extends Contract {
         assumeWithout(Gap.NACKED_MESSAGE_NOT_FIRST);
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setEnableMessageOrdering(true)
-                    .setRetryPolicy(policy(2, 2))));
+                    .setRetryPolicy(policy(5, 5))));
             clients.publish(message("a", "k"), message("b", "k"));
-            pulls.nack(pulls.now().get(0));
+            ReceivedMessage first = pulls.now().get(0);
             long start = System.nanoTime();
+            pulls.nack(first);
             clients.publish(message("c", "k"), message("other", "l"));
             assertThat(Pulls.body(pulls.one())).isEqualTo("other");
             assertThat(pulls.now()).isEmpty();
             List<ReceivedMessage> again = pulls.some(3);
             assertThat(Pulls.bodies(again)).containsExactly("a", "b", "c");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1900));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(4900));
         }
     }
 
@@ -116,8 +123,8 @@ interface RetryContract extends Contract {
         List<Duration> delays = new ArrayList<>();
         ReceivedMessage received = pulls.one();
         for (int i = 0; i < count; i++) {
-            pulls.nack(received);
             long start = System.nanoTime();
+            pulls.nack(received);
             received = pulls.one();
             delays.add(Duration.ofNanos(System.nanoTime() - start));
         }
