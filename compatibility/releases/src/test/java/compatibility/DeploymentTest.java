@@ -21,13 +21,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades and rollbacks between the real jars of earlier commits and the installed ones. */
+/** Upgrades and rollbacks of the installed jars: from the jars of the latest release, and from the rows of older ones. */
 class DeploymentTest {
 
     private static final int BUSY_ORDERS = 20;
@@ -76,12 +76,18 @@ class DeploymentTest {
         "SCHEMA_4, MariaDB",
         "SCHEMA_4_REVISION_2, H2",
         "SCHEMA_4_REVISION_2, PostgreSQL",
-        "SCHEMA_4_REVISION_2, MariaDB"
+        "SCHEMA_4_REVISION_2, MariaDB",
+        "LATEST, H2",
+        "LATEST, PostgreSQL",
+        "LATEST, MariaDB"
     })
     void anUpgradeKeepsAndDeliversEveryRow(Release release, String database) throws IOException {
-        install(release, database);
-        assertThat(release.name().replaceFirst("_REVISION_.*", "")).isEqualTo("SCHEMA_" + property("version"));
-        stop(release);
+        if (release == Release.LATEST) {
+            install(release, database);
+            stop(release);
+        } else {
+            restore(release, database);
+        }
         List<String> rows = shipments.rows();
 
         EngineProcess current = start(Release.CURRENT);
@@ -92,11 +98,9 @@ class DeploymentTest {
         assertThat(DatabaseServers.columnsAndIndexes(url)).isNotEmpty().containsExactlyElementsOf(newTables(database));
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.BASELINES)
-    void aRollingDeployAndItsRollbackDeliverEveryMessageOnce(Release baseline)
-            throws IOException, InterruptedException {
-        EngineProcess old = install(baseline, "PostgreSQL");
+    @Test
+    void aRollingDeployAndItsRollbackDeliverEveryMessageOnce() throws IOException, InterruptedException {
+        EngineProcess old = install(Release.LATEST, "PostgreSQL");
         for (int order = 0; order < BUSY_ORDERS; order++) {
             old.run("order busy" + order);
         }
@@ -113,11 +117,11 @@ class DeploymentTest {
             assertThat(Integer.parseInt(property("revision"))).isPositive();
             awaitDeliveries(current);
             awaitDeliveries(old);
-            stop(baseline);
+            stop(Release.LATEST);
             shipments.unblock(current, "old-");
             shipments.storeEveryState(current, "new-");
 
-            start(baseline);
+            start(Release.LATEST);
             awaitDeliveries(old);
             awaitDeliveries(current);
             stop(Release.CURRENT);
@@ -127,43 +131,40 @@ class DeploymentTest {
             load.shutdown();
         }
         assertThat(load.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-        finish(baseline);
+        finish(Release.LATEST);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
-    void theDocumentedRollbackToSchema3Works_andSoDoesTheNextUpgrade(String database) throws IOException {
-        install(Release.SCHEMA_3, database);
-        stop(Release.SCHEMA_3);
+    void theDocumentedRollbackRestoresSchema3_andTheNextUpgradeWorks(String database) throws IOException {
+        restore(Release.SCHEMA_3, database);
+        List<String> schema3 = columnNames();
         shipments.storeEveryState(start(Release.CURRENT), "new-");
         stop(Release.CURRENT);
 
-        Release.CURRENT.documentedSql("upgrading.md", "rollback").forEach(shipments.jdbc::execute);
-        EngineProcess old = start(Release.SCHEMA_3);
+        Release.CURRENT.documentedSql("upgrading-earlier-builds.md", "rollback").forEach(shipments.jdbc::execute);
 
-        await("one job for each parked message")
-                .untilAsserted(() -> assertThat(strings("select JOB_ID_ from FLW_PUBSUB_INBOX where STATE_ = 'PARKED'"))
-                        .hasSize(2)
-                        .containsExactlyInAnyOrderElementsOf(strings("select ID_ from ACT_RU_DEADLETTER_JOB")));
-        shipments.unblock(old, "old-");
-        shipments.unblock(old, "new-");
-        finish(Release.SCHEMA_3);
-        start(Release.CURRENT);
-        shipments.publish("old-done");
+        assertThat(property("version")).isEqualTo("3");
+        assertThat(columnNames()).containsAll(schema3);
+        EngineProcess current = start(Release.CURRENT);
+        shipments.unblock(current, "old-");
+        shipments.unblock(current, "new-");
         finish(Release.CURRENT);
     }
 
     @ParameterizedTest
-    @MethodSource(Release.BASELINES)
-    void theSqlThatTheBaselineDocumentsStillRuns(Release baseline) throws IOException {
+    @CsvSource({
+        "SCHEMA_4, a-message-hangs monitoring operations bpmn-messages install-and-remove",
+        "SCHEMA_4_REVISION_2, a-message-hangs monitoring operations bpmn-messages install-and-remove",
+        "LATEST, troubleshooting monitoring operations modelling upgrading"
+    })
+    void theSqlThatAReleaseDocumentsStillRuns(Release release, String pages) throws IOException {
         install(Release.CURRENT, "PostgreSQL");
         stop(Release.CURRENT);
 
-        // The pages have the names that they had in the baselines.
-        for (String page : List.of(
-                "a-message-hangs.md", "monitoring.md", "operations.md", "bpmn-messages.md", "install-and-remove.md")) {
+        for (String page : pages.split(" ")) {
             // One block is only a condition, to be put into the statement before it.
-            baseline.documentedSql(page, "[\\w -]+").stream()
+            release.documentedSql(page + ".md", "(?!rollback)[\\w -]+").stream()
                     .map(sql -> sql.startsWith("WHERE") ? "SELECT ID_ FROM FLW_PUBSUB_INBOX " + sql : sql)
                     .forEach(shipments.jdbc::execute);
         }
@@ -176,15 +177,39 @@ class DeploymentTest {
 
     /** Starts a release on an empty database, and leaves rows in every state. Their acks are lost, so they are redelivered. */
     private EngineProcess install(Release release, String database) throws IOException {
-        pubSub.createSubscription("orders-sub", "orders");
-        url = databases.create(database);
-        shipments = new Shipments(pubSub, url);
+        createSubscriptionAndDatabase(database);
         EngineProcess node = start(release);
         node.run("deploy");
         pubSub.loseAcks("orders-sub", true);
         shipments.storeEveryState(node, "old-");
         pubSub.loseAcks("orders-sub", false);
         return node;
+    }
+
+    /** Leaves the same as {@link #install}, from the rows that were recorded of a release. */
+    private void restore(Release release, String database) throws IOException {
+        createSubscriptionAndDatabase(database);
+        // Flowable creates its own tables.
+        start(Release.CURRENT);
+        stop(Release.CURRENT);
+        Release.CURRENT.documentedSql("upgrading.md", "remove").forEach(shipments.jdbc::execute);
+        StoredRows.restore(release, database, shipments.jdbc);
+        assertThat(release.name()).startsWith("SCHEMA_" + property("version"));
+        shipments.redeliverEveryState("old-");
+    }
+
+    private void createSubscriptionAndDatabase(String database) {
+        pubSub.createSubscription("orders-sub", "orders");
+        url = databases.create(database);
+        shipments = new Shipments(pubSub, url);
+    }
+
+    private List<String> columnNames() {
+        return List.of(shipments
+                .jdbc
+                .queryForRowSet("select * from FLW_PUBSUB_INBOX where 1 = 0")
+                .getMetaData()
+                .getColumnNames());
     }
 
     private Set<String> newTables(String database) throws IOException {

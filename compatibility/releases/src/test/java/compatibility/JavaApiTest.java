@@ -1,6 +1,7 @@
 package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.flowablepubsub.Internal;
 import japicmp.cmp.JApiCmpArchive;
@@ -9,10 +10,12 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiConstructor;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,10 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.CtConstructor;
-import org.junit.jupiter.api.BeforeAll;
+import javassist.CtMember;
+import javassist.CtMethod;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guards the types that {@code docs/api.md} lists. */
 class JavaApiTest {
@@ -33,13 +35,14 @@ class JavaApiTest {
     private static final String BASE = "io.github.flowablepubsub.";
     private static final Pattern OUR_TYPE = Pattern.compile(Pattern.quote(BASE) + "[a-z.]*[A-Z][\\w$]*");
 
-    private static final Set<String> listed = new TreeSet<>();
-    private static List<JApiClass> types;
+    static final Path SIGNATURES = Release.STORED.resolve("signatures.txt");
 
-    @BeforeAll
-    static void compare() throws IOException {
-        Matcher row = Pattern.compile("(?m)^\\| `([a-z]+)` \\|(.*)")
-                .matcher(Files.readString(Release.CURRENT.sources().resolve("docs/api.md")));
+    private static final Set<String> listed = listedTypes();
+    private static final List<JApiClass> types = compareWith(Release.LATEST);
+
+    private static Set<String> listedTypes() {
+        Set<String> listed = new TreeSet<>();
+        Matcher row = Pattern.compile("(?m)^\\| `([a-z]+)` \\|(.*)").matcher(contentOf(new File("../../docs/api.md")));
         while (row.find()) {
             Pattern.compile("`([A-Z][\\w.]+)`")
                     .matcher(row.group(2))
@@ -48,7 +51,7 @@ class JavaApiTest {
                             listed.add(BASE + row.group(1) + "." + type.group(1).replace('.', '$')));
         }
         listed.add(Internal.class.getName());
-        types = compareWith(Release.SCHEMA_4_REVISION_2);
+        return listed;
     }
 
     private static List<JApiClass> compareWith(Release baseline) {
@@ -100,11 +103,49 @@ class JavaApiTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.BASELINES)
-    void theBaselinesApiIsSourceAndBinaryCompatible(Release baseline) {
+    @Test
+    void olderReleasesSignaturesAreKept() throws IOException {
+        Set<String> current = new TreeSet<>();
+        for (CtClass type : publicTypes().toList()) {
+            current.addAll(signatures(type, type.getMethods()));
+            // Of a method and its bridge, getMethods() returns only one.
+            current.addAll(signatures(type, type.getDeclaredMethods()));
+        }
+
+        assertThat(Files.readAllLines(SIGNATURES))
+                .isNotEmpty()
+                .filteredOn(signature -> !current.contains(signature))
+                .as("add and deprecate instead")
+                .isEmpty();
+    }
+
+    /** Returns the API of a release whose jars are built, in the form of {@link #SIGNATURES}. */
+    static List<String> signaturesOf(Release release) {
+        return compareWith(release).stream()
+                .flatMap(type -> type.getOldClass().stream())
+                .filter(JavaApiTest::isPublic)
+                .flatMap(type -> signatures(type, type.getDeclaredMethods()).stream())
+                .toList();
+    }
+
+    private static List<String> signatures(CtClass type, CtMethod[] methods) {
+        Stream<String> members = Stream.<CtMember[]>of(type.getDeclaredConstructors(), methods, type.getFields())
+                .flatMap(Stream::of)
+                .filter(member -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
+                .map(member -> (Modifier.isStatic(member.getModifiers()) ? " static " : " ")
+                        + (member instanceof CtConstructor ? "new" : member.getName()) + " "
+                        + member.getSignature().replace('/', '.'));
+        return Stream.concat(Stream.of(""), members)
+                .map(member -> type.getName() + member)
+                .filter(signature -> !namesInternalType(signature))
+                .map(signature -> signature.replace(BASE, ""))
+                .toList();
+    }
+
+    @Test
+    void theLatestReleasesApiIsSourceAndBinaryCompatible() {
         List<String> breaks = new ArrayList<>();
-        for (JApiClass type : compareWith(baseline)) {
+        for (JApiClass type : types) {
             String name = type.getFullyQualifiedName();
             if (!isApi(name) || type.getOldClass().filter(JavaApiTest::isPublic).isEmpty()) {
                 continue;

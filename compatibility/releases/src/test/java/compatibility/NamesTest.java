@@ -10,42 +10,50 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
-/** Every name that a release offers still exists. The expected names are read from that release's own jars. */
+/** Every application property, channel option, route, JSON field and metric that a release has offered still exists. */
 class NamesTest {
 
-    private static final Map<Release, List<String>> probed = new EnumMap<>(Release.class);
+    static final Path NAMES = Release.STORED.resolve("names.txt");
 
-    @ParameterizedTest
-    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4", "SCHEMA_4_REVISION_2"})
-    void applicationProperties(Release release) throws IOException {
-        assertKept(properties(release), properties(Release.CURRENT), "flowable.pubsub.relay.threads");
+    private static List<String> current;
+
+    @BeforeAll
+    static void readCurrentNames() throws Exception {
+        current = namesOf(Release.CURRENT);
     }
 
-    @ParameterizedTest
-    @MethodSource(Release.BASELINES)
-    void channelOptionsAndTheirValues(Release baseline) throws IOException {
-        assertKept(options(baseline), options(Release.CURRENT), "inbound.policy.ack=afterStore");
+    @Test
+    void theLatestReleasesNamesAreKept() throws Exception {
+        assertKept(namesOf(Release.LATEST));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"SCHEMA_3", "SCHEMA_4", "SCHEMA_4_REVISION_2"})
-    void routesJsonFieldsAndMetrics(Release release) throws Exception {
-        assertKept(probe(release), probe(Release.CURRENT), "metric flowable.pubsub.messages.parked COUNTER reason");
+    @Test
+    void olderReleasesNamesAreKept() throws IOException {
+        assertKept(Files.readAllLines(NAMES));
     }
 
-    private static void assertKept(List<String> released, List<String> current, String example) {
-        assertThat(released).contains(example);
+    private static void assertKept(List<String> released) {
+        assertThat(released)
+                .contains(
+                        "flowable.pubsub.relay.threads",
+                        "inbound.policy.ack=afterStore",
+                        "metric flowable.pubsub.messages.parked COUNTER reason");
         assertThat(released.stream().filter(name -> !current.contains(name)))
                 .as("names that are gone")
                 .isEmpty();
+    }
+
+    /** Reads the names from the release's own jars. */
+    static List<String> namesOf(Release release) throws Exception {
+        return Stream.of(properties(release), options(release), probe(release))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<String> properties(Release release) throws IOException {
@@ -82,20 +90,16 @@ class NamesTest {
     }
 
     private static List<String> probe(Release release) throws Exception {
-        if (!probed.containsKey(release)) {
-            Path names = Path.of("target", "names-" + release + ".txt");
-            Process process = release.java(NamesProbe.class)
-                    .redirectOutput(names.toFile())
-                    .start();
-            try {
-                assertThat(process.onExit().get(5, TimeUnit.MINUTES).exitValue())
-                        .as(() -> contentOf(release.log(NamesProbe.class)))
-                        .isZero();
-            } finally {
-                process.destroyForcibly();
-            }
-            probed.put(release, Files.readAllLines(names));
+        Path names = Path.of("target", "names-" + release + ".txt");
+        Process process =
+                release.java(NamesProbe.class).redirectOutput(names.toFile()).start();
+        try {
+            assertThat(process.onExit().get(5, TimeUnit.MINUTES).exitValue())
+                    .as(() -> contentOf(release.log(NamesProbe.class)))
+                    .isZero();
+        } finally {
+            process.destroyForcibly();
         }
-        return probed.get(release);
+        return Files.readAllLines(names);
     }
 }

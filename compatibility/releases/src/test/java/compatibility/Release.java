@@ -4,41 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The installed jars, and those that {@code build-release} has built from git history. */
+/**
+ * The installed jars and the releases before them. {@code build-release} builds the jars of the latest release. Older
+ * ones are known by their files in git history, and by what {@link Recorder} has stored.
+ */
 enum Release {
     SCHEMA_1("7a0e81e"),
     SCHEMA_2("39f064f"),
     SCHEMA_3("6570609"),
     SCHEMA_4("9ca2565"),
     SCHEMA_4_REVISION_2("6fab99f"),
+    LATEST("80f3e2eb"),
     CURRENT("current");
 
-    /** The releases whose whole API is kept, and whose nodes may run beside current ones. */
-    static final String BASELINES = "compatibility.Release#baselines";
-
+    static final Path STORED = Path.of("stored");
     static final List<String> MODULES = List.of("channel", "starter", "test");
     static final List<String> CLASS_PATH =
             List.of(System.getProperty("java.class.path").split(File.pathSeparator));
 
-    private final String commit;
+    final String commit;
 
     Release(String commit) {
         this.commit = commit;
-    }
-
-    static List<Release> baselines() {
-        return List.of(SCHEMA_4, SCHEMA_4_REVISION_2);
-    }
-
-    Path sources() {
-        return this == CURRENT ? Path.of("../..") : Path.of("../target", commit);
     }
 
     Path jar(String module) {
@@ -50,7 +46,7 @@ enum Release {
                     .findFirst()
                     .orElseThrow();
         }
-        return sources().resolve(Path.of(artifact, "target", artifact + "-" + commit + ".jar"));
+        return Path.of("../target", commit, artifact, "target", artifact + "-" + commit + ".jar");
     }
 
     /** A JVM whose channel and starter are those of this release. It logs to a file in {@code target}. */
@@ -80,11 +76,33 @@ enum Release {
     /** The statements of each SQL block of a page under {@code docs} whose marker matches. */
     List<String> documentedSql(String page, String markerPattern) throws IOException {
         List<String> statements = Pattern.compile("(?s)<!-- sql: (?:" + markerPattern + ") -->\n```sql\n(.*?);?\n```")
-                .matcher(Files.readString(sources().resolve("docs").resolve(page)))
+                .matcher(read("docs/" + page))
                 .results()
                 .flatMap(block -> Stream.of(block.group(1).split(";\n")))
                 .toList();
         assertThat(statements).as("%s in %s", markerPattern, page).isNotEmpty();
         return statements;
+    }
+
+    /** The statements that create this release's tables. */
+    List<String> createStatements(String database) throws IOException {
+        String dialect =
+                Map.of("H2", "h2", "PostgreSQL", "postgres", "MariaDB", "mysql").get(database);
+        String script = read("flowable-pubsub-channel/src/main/resources/io/github/flowablepubsub/db/create/flowable."
+                + dialect + ".create.pubsub.sql");
+        return List.of(script.strip().split(";(\n|$)"));
+    }
+
+    /** Reads a file of the repository, as it was in this release. */
+    String read(String path) throws IOException {
+        if (this == CURRENT) {
+            return Files.readString(Path.of("../..", path));
+        }
+        Process git = new ProcessBuilder("git", "show", commit + ":" + path)
+                .redirectErrorStream(true)
+                .start();
+        String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(git.onExit().join().exitValue()).as(text).isZero();
+        return text;
     }
 }

@@ -3,14 +3,21 @@ package compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Timestamp;
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -44,11 +51,39 @@ final class Shipments {
         awaitRow(publish(prefix + "early"), "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK'");
         awaitRow(publish(prefix + "twice"), "STATE_ = 'PARKED' and REASON_ = 'AMBIGUOUS'");
         awaitRow(publish(prefix + "failing"), "STATE_ = 'OPEN' and REASON_ = 'PROCESS_FAILED'");
-        String unreadable = pubSub.publish("orders", new byte[] {0, -1}, Map.of("by", "rail"), "");
+        String unreadable = publishUnreadable();
         awaitRow(unreadable, "STATE_ = 'PARKED'");
         jdbc.update(
                 "update FLW_PUBSUB_INBOX set STATE_ = 'DISCARDED', FINISHED_AT_ = CURRENT_TIMESTAMP where MESSAGE_ID_ = ?",
                 unreadable);
+    }
+
+    /**
+     * Publishes the messages of {@link #storeEveryState} for rows that were restored. Each row gets its message's id
+     * and publish time, so the next node sees redeliveries, as after lost acks.
+     */
+    void redeliverEveryState(String prefix) {
+        Stream.of("done", "early", "early", "twice", "failing").forEach(order -> publish(prefix + order));
+        publishUnreadable();
+        List<Long> rows = jdbc.queryForList("select ID_ from FLW_PUBSUB_INBOX order by ID_", Long.class);
+        assertThat(rows).hasSize(expected.size() + 1);
+        List<PubsubMessage> published = pubSub.published("orders");
+        Iterator<PubsubMessage> messages = published.listIterator(published.size() - rows.size());
+        for (long row : rows) {
+            PubsubMessage message = messages.next();
+            Timestamp time = message.getPublishTime();
+            jdbc.update(
+                    "update FLW_PUBSUB_INBOX set MESSAGE_ID_ = ?, PUBLISHED_AT_ = ? where ID_ = ?",
+                    message.getMessageId(),
+                    Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
+                            .truncatedTo(ChronoUnit.MICROS)
+                            .atOffset(ZoneOffset.UTC),
+                    row);
+        }
+    }
+
+    private String publishUnreadable() {
+        return pubSub.publish("orders", new byte[] {0, -1}, Map.of("by", "rail"), "");
     }
 
     /** Removes what blocks the rows of {@link #storeEveryState}. */

@@ -1,0 +1,48 @@
+package compatibility;
+
+import io.github.flowablepubsub.server.PubSubServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Stores what the checks need of the latest release, before a newer one replaces it. Runs only when named. */
+class Recorder {
+
+    @Test
+    void recordTheLatestRelease(@TempDir Path directory) throws Exception {
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
+        recordRows(Release.LATEST, directory);
+        add(JavaApiTest.SIGNATURES, JavaApiTest.signaturesOf(Release.LATEST));
+        add(NamesTest.NAMES, NamesTest.namesOf(Release.LATEST));
+    }
+
+    private static void recordRows(Release release, Path directory) throws Exception {
+        try (PubSubServer pubSub = PubSubServer.start();
+                DatabaseServers databases = new DatabaseServers(directory);
+                EngineProcess node = new EngineProcess(release, pubSub)) {
+            pubSub.createTopic("orders");
+            pubSub.createSubscription("orders-sub", "orders");
+            String url = databases.create("PostgreSQL");
+            Shipments shipments = new Shipments(pubSub, url);
+            node.run("start " + url);
+            node.run("deploy");
+            shipments.storeEveryState(node, "old-");
+            node.run("stop");
+            StoredRows.record(release, shipments.jdbc);
+        }
+    }
+
+    private static void add(Path file, Collection<String> lines) throws IOException {
+        Set<String> all = new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+        all.addAll(lines);
+        Files.write(file, all);
+    }
+}
