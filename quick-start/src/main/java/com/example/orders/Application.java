@@ -16,6 +16,6 @@ public class Application {
 
     @Bean
     ApplicationRunner startOrder(RuntimeService runtime) {
-        return arguments -> runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
+        return arguments -> runtime.startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4711"));
     }
 }

@@ -73,9 +73,10 @@ class CasesTest {
         String tags = Files.readString(Path.of("..", "CONTRIBUTING.md"));
         for (String guarantee : guarantees) {
             String name = guarantee.split("\\|", -1)[1].strip();
-            String tag = name.replace(' ', '-');
-            assertThat(tags).contains("| " + name + " | `" + tag + "` |");
-            assertThat(used).as("tags of tests").contains(tag);
+            assertThat(found(Pattern.compile("\\| " + name + " \\| `([a-z-]+)` \\|"), tags))
+                    .as("the tag of %s", name)
+                    .hasSize(1)
+                    .isSubsetOf(used);
         }
     }
 

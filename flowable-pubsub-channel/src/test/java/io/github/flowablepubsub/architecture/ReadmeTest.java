@@ -50,7 +50,7 @@ class ReadmeTest {
         return Files.readString(ROOT.resolve(name));
     }
 
-    private static String snippet(String page, String marker) throws IOException {
+    static String snippet(String page, String marker) throws IOException {
         Matcher matcher = Pattern.compile(
                         "<!-- " + Pattern.quote(marker) + " -->\n```\\w*\n(.*?)\n```\n", Pattern.DOTALL)
                 .matcher(page(page));
@@ -66,32 +66,32 @@ class ReadmeTest {
         InboxTable inbox = new InboxTable(database);
         try (PubSubServer server = PubSubServer.start();
                 LogLines log = new LogLines()) {
-            server.createTopic("rueckmeldungen");
-            server.createSubscription("auftrag-abgeschlossen-sub", "rueckmeldungen");
+            server.createTopic("order-completed");
+            server.createSubscription("order-completed-sub", "order-completed");
             try (Node node = Node.start(database, Node.settings(server.endpoint()))) {
                 node.deployEvents(Map.of(
-                        "auftrag.channel", snippet("README.md", "file: auftrag.channel"),
-                        "auftrag.event", snippet("README.md", "file: auftrag.event")));
-                node.deployProcess(snippet("README.md", "file: auftrag.bpmn20.xml"));
+                        "order.channel", snippet("README.md", "file: order.channel"),
+                        "orderCompleted.event", snippet("README.md", "file: orderCompleted.event")));
+                node.deployProcess(snippet("README.md", "file: order.bpmn20.xml"));
                 RuntimeService runtimeService = node.engine.getRuntimeService();
-                runtimeService.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
+                runtimeService.startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4711"));
 
-                inbox.messageInState(server.publish("rueckmeldungen", published.group(1), Map.of()), "DONE");
+                inbox.messageInState(server.publish("order-completed", published.group(1), Map.of()), "DONE");
                 assertThat(node.engine
                                 .getTaskService()
                                 .createTaskQuery()
                                 .singleResult()
                                 .getTaskDefinitionKey())
-                        .isEqualTo("rechnungStellen");
+                        .isEqualTo("createInvoice");
                 String delivered = snippet("README.md", "log: delivered").replaceAll("message \\d+", "message ID");
                 Awaitility.await().untilAsserted(() -> assertThat(log.all())
                         .map(line -> line.replaceAll("message \\d+", "message ID"))
                         .contains(delivered));
 
-                String broken = server.publish("rueckmeldungen", "kaputt", Map.of());
+                String broken = server.publish("order-completed", "broken", Map.of());
                 InboxTable.Row parked = inbox.messageInState(broken, "PARKED");
                 String mended =
-                        "UPDATE FLW_PUBSUB_INBOX SET PAYLOAD_ = '{\"auftragId\": \"2\"}' WHERE ID_ = " + parked.id();
+                        "UPDATE FLW_PUBSUB_INBOX SET PAYLOAD_ = '{\"orderId\": \"2\"}' WHERE ID_ = " + parked.id();
                 assertThat(inbox.sql(mended)).isEqualTo(1);
                 String repair = snippet("docs/operations.md", "sql: repair");
                 assertThat(inbox.sql(repair.replace("4711", String.valueOf(parked.id()))))
@@ -108,9 +108,9 @@ class ReadmeTest {
     @ParameterizedTest
     @CsvSource({
         "src/main/resources/, application.properties",
-        "src/main/resources/eventregistry/, auftrag.channel",
-        "src/main/resources/eventregistry/, auftrag.event",
-        "src/main/resources/processes/, auftrag.bpmn20.xml"
+        "src/main/resources/eventregistry/, order.channel",
+        "src/main/resources/eventregistry/, orderCompleted.event",
+        "src/main/resources/processes/, order.bpmn20.xml"
     })
     void theReadmeShowsTheQuickStartsResources(String folder, String name) throws IOException {
         assertThat(snippet("README.md", "file: " + name) + "\n").isEqualTo(page("quick-start/" + folder + name));
@@ -127,8 +127,8 @@ class ReadmeTest {
     @CsvSource({"configuration, policy", "delivery, afterCorrelation", "modelling, message"})
     void theOtherChannelsDeploy(String page, String file) throws IOException {
         try (PubSubServer server = PubSubServer.start()) {
-            server.createTopic("rueckmeldungen");
-            server.createSubscription("auftrag-abgeschlossen-sub", "rueckmeldungen");
+            server.createTopic("order-completed");
+            server.createSubscription("order-completed-sub", "order-completed");
             try (Node node = Node.start(TestDatabase.H2.create(), Node.settings(server.endpoint()))) {
                 node.deployEvents(Map.of("c.channel", snippet("docs/" + page + ".md", "file: " + file + ".channel")));
                 Awaitility.await().until(() -> node.pubsub.consumers().size() == 1);
@@ -139,23 +139,26 @@ class ReadmeTest {
     @Test
     void sendingWorks_andAskingForAnAnswer() throws IOException {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
-            lab.channel("antworten", "{}");
-            lab.server.createTopic("auftraege");
-            lab.server.createSubscription("auftraege-sub", "auftraege");
+            for (String topic : List.of("orders", "order-completed")) {
+                lab.server.createTopic(topic);
+                lab.server.createSubscription(topic + "-sub", topic);
+            }
             lab.node.deployEvents(Map.of(
-                    "auftraege.channel", snippet("docs/sending.md", "file: auftraege.channel"),
-                    "auftragUebergeben.event", snippet("docs/sending.md", "file: auftragUebergeben.event"),
+                    "order.channel", snippet("README.md", "file: order.channel"),
+                    "orderCompleted.event", snippet("README.md", "file: orderCompleted.event"),
+                    "orders.channel", snippet("docs/sending.md", "file: orders.channel"),
+                    "orderSubmitted.event", snippet("docs/sending.md", "file: orderSubmitted.event"),
                     "once.channel", snippet("docs/sending.md", "file: once.channel")));
-            lab.node.deployProcess(Models.chain("senden", snippet("docs/sending.md", "file: uebergeben.bpmn")));
-            lab.node.deployProcess(Models.chain(
-                    "fragen", snippet("docs/sending.md", "file: ask.bpmn"), Models.userTask("beantwortet")));
-            String sent = "CHANNEL_KEY_ = 'auftragsannahme'";
-            lab.startOrder("senden", "s1");
+            lab.node.deployProcess(Models.chain("submit", snippet("docs/sending.md", "file: submit.bpmn")));
+            lab.node.deployProcess(
+                    Models.chain("ask", snippet("docs/sending.md", "file: ask.bpmn"), Models.userTask("answered")));
+            String sent = "CHANNEL_KEY_ = 'orderIntake'";
+            startOrder(lab, "submit", "s1");
             Lab.eventually("sent", () -> lab.inbox.rows(sent).size() == 1);
-            assertThat(lab.inbox.rows(sent).get(0).payload()).isEqualTo("{\"auftragId\":\"s1\"}");
-            String asking = lab.startOrder("fragen", "f1");
+            assertThat(lab.inbox.rows(sent).get(0).payload()).isEqualTo("{\"orderId\":\"s1\"}");
+            String asking = startOrder(lab, "ask", "a1");
             Lab.eventually("asked", () -> lab.inbox.rows(sent).size() == 2);
-            lab.publish("antworten", Models.completion("f1", 1));
+            lab.publish("order-completed", "{\"orderId\": \"a1\"}");
             Lab.eventually("answered", () -> lab.tasks(asking) == 1);
         }
     }
@@ -164,9 +167,8 @@ class ReadmeTest {
     @Test
     void javaStandsInOurTestsAsItIsShown_andDependenciesAreOurModules() throws IOException {
         StringBuilder tests = new StringBuilder();
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            for (Path file : files.filter(path -> path.toString().matches(".*/(src/test|quick-start/src)/.*\\.java"))
-                    .toList()) {
+        for (Path file : Repository.files(ROOT)) {
+            if (file.toString().matches(".*/(src/test|quick-start/src)/.*\\.java")) {
                 tests.append(squeezed(Files.readString(file)));
             }
         }
@@ -193,9 +195,9 @@ class ReadmeTest {
 
     @Test
     void theTestOfAnAppIsOneOfOurs() throws IOException {
-        Path test = ROOT.resolve("quick-start/src/test/java/com/example/orders/AuftragTest.java");
+        Path test = ROOT.resolve("quick-start/src/test/java/com/example/orders/OrderTest.java");
         assertThat(squeezed(Files.readString(test)))
-                .endsWith(squeezed(snippet("docs/testing.md", "java: AuftragTest") + "\n"));
+                .endsWith(squeezed(snippet("docs/testing.md", "java: OrderTest") + "\n"));
     }
 
     /** Its lines stand in this test as they are. */
@@ -206,20 +208,20 @@ class ReadmeTest {
         engineConfiguration.setDatabaseSchemaUpdate("true");
         TestDatabase.H2.create().configure(engineConfiguration);
         try (PubSubServer pubSub = PubSubServer.start()) {
-            pubSub.createTopic("auftrag-abgeschlossen");
-            pubSub.createSubscription("auftrag-abgeschlossen-sub", "auftrag-abgeschlossen");
+            pubSub.createTopic("order-completed");
+            pubSub.createSubscription("order-completed-sub", "order-completed");
             PubSubConnection connection = PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint());
             engineConfiguration.addConfigurator(
                     new PubSubEngineConfigurator(new PubSubSettings().setConnection(connection)));
             ProcessEngine engine = engineConfiguration.buildProcessEngine();
             engine.getRepositoryService()
                     .createDeployment()
-                    .addString("auftrag.channel", snippet("README.md", "file: auftrag.channel"))
-                    .addString("auftrag.event", snippet("README.md", "file: auftrag.event"))
-                    .addString("auftrag.bpmn20.xml", snippet("README.md", "file: auftrag.bpmn20.xml"))
+                    .addString("order.channel", snippet("README.md", "file: order.channel"))
+                    .addString("orderCompleted.event", snippet("README.md", "file: orderCompleted.event"))
+                    .addString("order.bpmn20.xml", snippet("README.md", "file: order.bpmn20.xml"))
                     .deploy();
-            engine.getRuntimeService().startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
-            pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4711\"}");
+            engine.getRuntimeService().startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4711"));
+            pubSub.publish("order-completed", "{\"orderId\": \"4711\"}");
             Awaitility.await()
                     .until(() -> engine.getTaskService().createTaskQuery().count() == 1);
             engine.close();
@@ -231,7 +233,7 @@ class ReadmeTest {
     void aMessageForAllReachesAll_oneForAnOrderReachesThatOne() throws IOException {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
             RuntimeService runtime = lab.node.engine.getRuntimeService();
-            for (String event : List.of("tarifFuerAlle", "tarifFuerAuftrag")) {
+            for (String event : List.of("priceListChanged", "orderRepriced")) {
                 String channel = snippet("docs/modelling.md", "file: " + event + ".channel");
                 lab.server.createTopic(event);
                 lab.server.createSubscription(
@@ -239,25 +241,33 @@ class ReadmeTest {
                 lab.node.deployEvents(Map.of(
                         "c.channel", channel, "e.event", snippet("docs/modelling.md", "file: " + event + ".event")));
                 lab.node.deployProcess(Models.chain(
-                        event, snippet("docs/modelling.md", "file: " + event + ".bpmn"), Models.userTask("da")));
-                List.of("1", "2", "3").forEach(order -> lab.startOrder(event, order));
+                        event, snippet("docs/modelling.md", "file: " + event + ".bpmn"), Models.userTask("repriced")));
+                List.of("1", "2", "3").forEach(order -> startOrder(lab, event, order));
             }
-            lab.inbox.messageInState(lab.publish("tarifFuerAlle", "{\"tarif\": \"B\"}"), "DONE");
+            lab.inbox.messageInState(lab.publish("priceListChanged", "{\"priceList\": \"B\"}"), "DONE");
             lab.inbox.messageInState(
-                    lab.publish("tarifFuerAuftrag", "{\"auftragId\": \"2\", \"tarif\": \"B\"}"), "DONE");
-            assertThat(lab.tasksOf("tarifFuerAlle")).isEqualTo(3);
-            assertThat(lab.tasksOf("tarifFuerAuftrag")).isEqualTo(1);
+                    lab.publish("orderRepriced", "{\"orderId\": \"2\", \"priceList\": \"B\"}"), "DONE");
+            assertThat(lab.tasksOf("priceListChanged")).isEqualTo(3);
+            assertThat(lab.tasksOf("orderRepriced")).isEqualTo(1);
             assertThat(runtime.createVariableInstanceQuery()
-                            .variableName("tarif")
+                            .variableName("priceList")
                             .count())
                     .isEqualTo(4);
 
-            lab.inbox.messageInState(lab.publish("tarifFuerAlle", "{\"tarif\": \"C\"}"), "DISCARDED");
-            String early = lab.publish("tarifFuerAuftrag", "{\"auftragId\": \"4\", \"tarif\": \"C\"}");
+            lab.inbox.messageInState(lab.publish("priceListChanged", "{\"priceList\": \"C\"}"), "DISCARDED");
+            String early = lab.publish("orderRepriced", "{\"orderId\": \"4\", \"priceList\": \"C\"}");
             lab.inbox.messageInState(early, "WAITING");
-            lab.startOrder("tarifFuerAuftrag", "4");
+            startOrder(lab, "orderRepriced", "4");
             lab.inbox.messageInState(early, "DONE");
         }
+    }
+
+    private static String startOrder(Lab lab, String process, String order) {
+        return lab.node
+                .engine
+                .getRuntimeService()
+                .startProcessInstanceByKey(process, Map.of("orderId", order))
+                .getId();
     }
 
     private static String squeezed(String code) {
@@ -274,14 +284,13 @@ class ReadmeTest {
     void theOperatorsSnippetWorks() throws IOException {
         assertThat(source()).contains(squeezed(snippet("docs/operations.md", "java: operators")));
         try (Lab lab = Lab.start(TestDatabase.H2)) {
-            lab.channel("auftragRueckmeldungen", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
-            String id = lab.publish("auftragRueckmeldungen", Models.completion("1", 1));
+            lab.channel("orderUpdates", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
+            String id = lab.publish("orderUpdates", Models.completion("1", 1));
             lab.inbox.messageInState(id, "PARKED");
             List<String> words = new ArrayList<>();
             List<RepairResult> results = new ArrayList<>();
             PubSubInboxService inbox = lab.node.pubsub.inbox();
-            InboxFilter stuck =
-                    InboxFilter.PARKED.withChannel("auftragRueckmeldungen").withReason(Reason.NO_MATCH);
+            InboxFilter stuck = InboxFilter.PARKED.withChannel("orderUpdates").withReason(Reason.NO_MATCH);
             for (InboxMessage message : inbox.find(stuck, 0, 100).messages()) {
                 words.addAll(inbox.explain(message.id()));
                 results.add(inbox.discard(message.seen(), "erika", "ordered twice"));
@@ -323,6 +332,7 @@ class ReadmeTest {
                 Path.of("README.md"),
                 Path.of("CONTRIBUTING.md"),
                 Path.of("CHANGELOG.md"),
+                Path.of("SECURITY.md"),
                 Path.of("sample-app/README.md")));
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(file -> file.toString().endsWith(".md"))

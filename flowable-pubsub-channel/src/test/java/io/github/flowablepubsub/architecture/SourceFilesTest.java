@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.JavaFileObject.Kind;
 import javax.tools.SimpleJavaFileObject;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** The source files of all modules. */
 class SourceFilesTest {
-
-    private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     private final List<Path> sources = sources();
 
@@ -54,7 +51,8 @@ class SourceFilesTest {
         }
         Pattern code = Pattern.compile("`([A-Z][a-z]\\w+)(?:\\.(\\w+))?`|\\{@code ([A-Z][a-z]\\w+)}");
         List<Path> guides = new ArrayList<>(List.of(
-                REPOSITORY.resolve("CONTRIBUTING.md"), REPOSITORY.resolve("docs/contributing/architecture.md")));
+                Repository.ROOT.resolve("CONTRIBUTING.md"),
+                Repository.ROOT.resolve("docs/contributing/architecture.md")));
         sources.stream().filter(file -> file.endsWith("package-info.java")).forEach(guides::add);
         for (Path guide : guides) {
             Matcher named = code.matcher(Files.readString(guide));
@@ -117,12 +115,8 @@ class SourceFilesTest {
     }
 
     private static List<Path> sources() {
-        try (Stream<Path> files = Files.walk(REPOSITORY)) {
-            return files.filter(file -> file.toString().endsWith(".java")
-                            && !file.toString().contains("/target/"))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Repository.files(Repository.ROOT).stream()
+                .filter(file -> file.toString().endsWith(".java"))
+                .toList();
     }
 }

@@ -72,7 +72,9 @@ class PolicyTableTest {
     }
 
     static List<Expected> table() throws IOException {
-        String page = Files.readString(Path.of("../docs/contributing/policy.md"));
+        // The lab's event has the sample's name.
+        String page = Files.readString(Path.of("../docs/contributing/policy.md"))
+                .replace("orderCompleted", "auftragAbgeschlossen");
         return page.substring(page.indexOf(BEGIN) + BEGIN.length())
                 .lines()
                 .takeWhile(line -> line.startsWith("|"))

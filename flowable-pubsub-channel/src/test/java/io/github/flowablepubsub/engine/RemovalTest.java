@@ -94,7 +94,7 @@ class RemovalTest {
                     "e.event",
                     Models.EVENT,
                     "c.channel",
-                    Models.channel(name + "-sub"),
+                    Models.channel("orderUpdates", name + "-sub", "{}", Lab.FIXED, ""),
                     "a.channel",
                     "{\"key\": \"ausgang\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"t\"}",
                     "d.channel",

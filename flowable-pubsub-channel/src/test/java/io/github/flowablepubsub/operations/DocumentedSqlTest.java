@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("once") // on one Flowable line, see .ci/run
 class DocumentedSqlTest {
 
-    private static final String CHANNEL = "auftragRueckmeldungen";
+    private static final String CHANNEL = "orderUpdates";
 
     private final AtomicBoolean broken = new AtomicBoolean();
     private final JavaDelegate step = execution -> {
@@ -44,6 +44,7 @@ class DocumentedSqlTest {
     private static Page page() throws IOException {
         Matcher matcher = Pattern.compile("<!-- sql: ([a-z-]+) -->\n```sql\n(.*?)\n```\n", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("../docs/troubleshooting.md"))
+                                .replace("orderCompleted", "auftragAbgeschlossen")
                         + Files.readString(Path.of("../docs/operations.md")).replace("ID_ = 4711", "ID_ = 1"));
         return new Page(matcher.results().collect(Collectors.toMap(found -> found.group(1), found -> found.group(2))));
     }

@@ -53,7 +53,8 @@ class RestTest {
                     .filter(line -> line.startsWith("GET /process-api"))
                     .findFirst()
                     .orElseThrow()
-                    .substring("GET ".length());
+                    .substring("GET ".length())
+                    .replace("orderCompleted", "auftragAbgeschlossen");
             assertThat(get(port, overdue, "admin:" + printed.group(1)).body())
                     .contains("wartenAufAbschluss", "\"total\":3");
             assertThat(get(port, JOBS, "admin:wrong").statusCode()).isEqualTo(401);

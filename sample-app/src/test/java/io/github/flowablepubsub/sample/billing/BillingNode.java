@@ -41,8 +41,8 @@ final class BillingNode {
         TransactionTemplate newTransaction = new TransactionTemplate(transactions);
         newTransaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         invoices = new Invoices(JdbcClient.create(database), newTransaction);
-        JavaDelegate rechnungStellen = execution -> invoices.write(
-                execution.getVariable("auftragId", String.class), execution.getVariable("positionen", Integer.class));
+        JavaDelegate createInvoice = execution -> invoices.write(
+                execution.getVariable("orderId", String.class), execution.getVariable("lineItems", Integer.class));
 
         AsyncJobExecutorConfiguration jobs = new AsyncJobExecutorConfiguration();
         jobs.setAsyncJobLockTime(LEASE);
@@ -51,7 +51,7 @@ final class BillingNode {
         StandaloneProcessEngineConfiguration configuration = new StandaloneProcessEngineConfiguration();
         configuration.setDataSource(database);
         configuration.setDatabaseSchemaUpdate("true");
-        configuration.setBeans(Map.of("rechnungStellen", rechnungStellen));
+        configuration.setBeans(Map.of("createInvoice", createInvoice));
         configuration.setAsyncExecutorConfiguration(jobs);
         engine = configuration.buildProcessEngine();
     }
@@ -76,11 +76,11 @@ final class BillingNode {
     private void work(ManagementService management, String workerId) {
         for (AcquiredExternalWorkerJob job : management
                 .createExternalWorkerJobAcquireBuilder()
-                .topic("rechnung-stellen", LEASE)
+                .topic("create-invoice", LEASE)
                 .acquireAndLock(1, workerId)) {
             try {
                 Map<String, Object> order = job.getVariables();
-                invoices.write((String) order.get("auftragId"), (Integer) order.get("positionen"));
+                invoices.write((String) order.get("orderId"), (Integer) order.get("lineItems"));
                 management
                         .createExternalWorkerCompletionBuilder(job.getId(), workerId)
                         .complete();

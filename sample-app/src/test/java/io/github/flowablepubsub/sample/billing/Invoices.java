@@ -3,7 +3,7 @@ package io.github.flowablepubsub.sample.billing;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Writes invoices of several thousand positions. */
+/** Writes invoices of several thousand line items. */
 class Invoices {
 
     private final JdbcClient jdbc;
@@ -14,18 +14,18 @@ class Invoices {
         this.newTransaction = newTransaction;
     }
 
-    /** Begins behind the last position that was committed. */
-    void write(String auftragId, int positionen) {
-        int written = jdbc.sql("select count(*) from rechnungsposition where auftrag_id = ?")
-                .param(auftragId)
+    /** Resumes after the last line item that was committed. */
+    void write(String orderId, int lineItems) {
+        int written = jdbc.sql("select count(*) from invoice_line where order_id = ?")
+                .param(orderId)
                 .query(Integer.class)
                 .single();
-        for (int first = written + 1; first <= positionen; first += 500) {
+        for (int first = written + 1; first <= lineItems; first += 500) {
             int from = first;
             newTransaction.executeWithoutResult(transaction -> {
-                for (int position = from; position < from + 500 && position <= positionen; position++) {
-                    jdbc.sql("insert into rechnungsposition (auftrag_id, position) values (?, ?)")
-                            .params(auftragId, position)
+                for (int line = from; line < from + 500 && line <= lineItems; line++) {
+                    jdbc.sql("insert into invoice_line (order_id, line_no) values (?, ?)")
+                            .params(orderId, line)
                             .update();
                 }
             });

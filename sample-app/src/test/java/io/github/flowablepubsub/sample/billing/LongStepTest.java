@@ -36,7 +36,7 @@ class LongStepTest {
     void oneInvoiceAlthoughTheNodeIsKilledInTheMiddle(String kind) throws Exception {
         String database = "mem:billing-" + kind;
         JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource("jdbc:h2:" + database + ";DB_CLOSE_DELAY=-1"));
-        jdbc.sql(snippet("sql: positions")).update();
+        jdbc.sql(snippet("sql: invoice lines")).update();
         BillingNode survivor = new BillingNode("jdbc:h2:" + database, Integer.MAX_VALUE);
         survivor.engine
                 .getRepositoryService()
@@ -46,8 +46,8 @@ class LongStepTest {
                         """
                 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
                     xmlns:flowable="http://flowable.org/bpmn" targetNamespace="t">
-                  <process id="abrechnung">
-                    <startEvent id="start"/><sequenceFlow sourceRef="start" targetRef="rechnungStellen"/>
+                  <process id="billing">
+                    <startEvent id="start"/><sequenceFlow sourceRef="start" targetRef="createInvoice"/>
                     %s
                   </process>
                 </definitions>"""
@@ -55,7 +55,7 @@ class LongStepTest {
                 .deploy();
         survivor.engine
                 .getRuntimeService()
-                .startProcessInstanceByKey("abrechnung", Map.of("auftragId", "4711", "positionen", POSITIONS));
+                .startProcessInstanceByKey("billing", Map.of("orderId", "4711", "lineItems", POSITIONS));
 
         Server server = Server.createTcpServer("-tcpPort", "0").start();
         Process killed = new ProcessBuilder(
@@ -94,7 +94,7 @@ class LongStepTest {
     }
 
     private static int positions(JdbcClient jdbc) {
-        return jdbc.sql("select count(*) from rechnungsposition")
+        return jdbc.sql("select count(*) from invoice_line")
                 .query(Integer.class)
                 .single();
     }

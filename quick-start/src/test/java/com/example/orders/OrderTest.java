@@ -16,8 +16,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest
-@PubSubTopic(value = "auftrag-abgeschlossen", subscriptions = "auftrag-abgeschlossen-sub")
-class AuftragTest {
+@PubSubTopic(value = "order-completed", subscriptions = "order-completed-sub")
+class OrderTest {
 
     @Autowired
     PubSubServer pubSub;
@@ -36,11 +36,11 @@ class AuftragTest {
     @Test
     void aMessageTriggersItsOrder(@Autowired RuntimeService runtime, @Autowired TaskService tasks) {
         ModelAssertions.assertNoFindings(processEngine);
-        runtime.startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4712"));
-        String id = pubSub.publish("auftrag-abgeschlossen", "{\"auftragId\": \"4712\"}");
+        runtime.startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4712"));
+        String id = pubSub.publish("order-completed", "{\"orderId\": \"4712\"}");
 
         assertThat(inbox.awaitOutcome(id).state()).isEqualTo("DONE");
-        assertThat(tasks.createTaskQuery().taskDefinitionKey("rechnungStellen").list())
+        assertThat(tasks.createTaskQuery().taskDefinitionKey("createInvoice").list())
                 .hasSize(1);
     }
 }

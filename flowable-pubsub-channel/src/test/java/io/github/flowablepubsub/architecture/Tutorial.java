@@ -1,0 +1,61 @@
+package io.github.flowablepubsub.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A reader of {@code docs/tutorial.md}, who changes a copy of the quick start as the page's sentences say. */
+final class Tutorial {
+
+    private static final Pattern EDIT = Pattern.compile("(?:Create|Replace|(In)|(add to)) `([^`]+)`"
+            + "(?:, (replace|add before) `([^`]+)`)?(?: with)?:\n\n```\\w+\n((?s:.*?))```");
+    private static final Pattern CURL = Pattern.compile("(?m)^curl '.*/topics/(\\w+)\\?type=(\\w+)' -d '(.*)'$");
+
+    record Message(String topic, String type, String body) {}
+
+    /** The content of each file, by its path in the project. */
+    final Map<String, String> files = project("quick-start");
+
+    private final String[] steps =
+            Files.readString(Path.of("../docs/tutorial.md")).split("\n## ", -1);
+
+    Tutorial() throws IOException {}
+
+    static Map<String, String> project(String directory) throws IOException {
+        Path root = Repository.ROOT.resolve(directory);
+        Map<String, String> files = new TreeMap<>();
+        for (Path file : Repository.files(root)) {
+            files.put(root.relativize(file).toString(), Files.readString(file));
+        }
+        return files;
+    }
+
+    /** Makes the changes of a step, and returns the messages that it publishes. */
+    List<Message> follow(int step) {
+        assertThat(steps[step]).startsWith(step + ". ");
+        Matcher edit = EDIT.matcher(steps[step]);
+        while (edit.find()) {
+            String file = edit.group(3);
+            String text = edit.group(6);
+            if (edit.group(1) != null) {
+                String place = edit.group(5);
+                assertThat(files.get(file)).containsOnlyOnce(place);
+                String replacement = edit.group(4).equals("replace") ? text : text + place;
+                files.put(file, files.get(file).replace(place, replacement));
+            } else {
+                files.put(file, edit.group(2) != null ? files.get(file) + text : text);
+            }
+        }
+        return CURL.matcher(steps[step])
+                .results()
+                .map(curl -> new Message(curl.group(1), curl.group(2), curl.group(3)))
+                .toList();
+    }
+}

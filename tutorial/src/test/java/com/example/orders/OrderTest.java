@@ -1,0 +1,39 @@
+package com.example.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.PubSubTopic;
+import io.github.flowablepubsub.server.TestInbox;
+import java.util.Map;
+import org.flowable.engine.TaskService;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+
+@SpringBootTest
+@PubSubTopic(value = "orders", subscriptions = "orders-sub")
+class OrderTest {
+
+    @Autowired
+    PubSubServer pubSub;
+
+    @Test
+    void anEarlyCompletionIsInvoicedOnce(@Autowired TestInbox inbox, @Autowired TaskService tasks) {
+        String completion = publish("orderCompleted", "{\"orderId\": \"1\"}");
+        inbox.awaitState(completion, "WAITING");
+
+        publish("orderPlaced", "{\"orderId\": \"1\"}");
+        inbox.awaitState(completion, "DONE");
+        String reply = publish("invoiceCreated", "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}");
+        inbox.awaitState(reply, "DONE");
+
+        assertThat(pubSub.published("invoice-requests")).hasSize(1);
+        var task = tasks.createTaskQuery().taskDefinitionKey("archiveOrder").singleResult();
+        assertThat(tasks.getVariable(task.getId(), "invoiceNumber")).isEqualTo("INV-1");
+    }
+
+    private String publish(String type, String body) {
+        return pubSub.publish("orders", body, Map.of("type", type));
+    }
+}
