@@ -124,7 +124,7 @@ final class SendQuery {
      * because they can call beans.
      */
     Optional<Task> task(String definition, String activity) {
-        if (!(ProcessDefinitionUtil.getProcess(definition).getFlowElement(activity, true)
+        if (!(definitions.element(definition, activity).orElse(null)
                 instanceof SendEventServiceTask task)) {
             return Optional.empty();
         }

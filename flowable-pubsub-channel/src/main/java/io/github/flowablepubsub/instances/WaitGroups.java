@@ -92,11 +92,11 @@ final class WaitGroups {
         Set<String> eventTypes =
                 groups.stream().map(group -> group.point().group().eventType()).collect(Collectors.toSet());
         Set<String> activities =
-                groups.stream().map(group -> group.point().activity()).collect(Collectors.toSet());
+                groups.stream().map(group -> group.point().group().subscribedAt()).collect(Collectors.toSet());
         long admitted = partsByGroup.values().stream()
                 .map(parts -> parts.get(0))
                 .filter(group -> eventTypes.contains(group.eventType())
-                        && activities.contains(Objects.requireNonNullElse(group.activity(), "")))
+                        && activities.contains(group.subscribedAt()))
                 .count();
         List<String> ids = groups.stream().map(Expectation::id).toList();
         return new Cutoff(eventTypes, activities, admitted == ids.size() ? null : ids, createdBy);

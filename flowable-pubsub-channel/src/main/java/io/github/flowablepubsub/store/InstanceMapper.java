@@ -20,21 +20,20 @@ public interface InstanceMapper {
      * The subscriptions of one event at one activity of one definition, or a part of them by age.
      *
      * @param id identifies the group in other statements
+     * @param subscribedAt the activity that the subscriptions name, which a migration may have outdated; empty for a case
      */
     record WaitGroup(
             String id,
             String eventType,
             @Nullable String messageName,
             @Nullable String processDefinition,
-            @Nullable String activity,
-            String tenantId,
-            Long subscriptions,
+            @Nullable String activity, String subscribedAt, String tenantId, Long subscriptions,
             Instant oldest) {}
 
     /**
      * Selects the subscriptions of some groups that were created up to a point in time.
      *
-     * @param activities ids of the groups' activities; empty for a case
+     * @param activities {@link WaitGroup#subscribedAt()} of the groups
      * @param groups ids of the groups; null if the event types and activities already select exactly them, which is
      *     much cheaper to compare
      */

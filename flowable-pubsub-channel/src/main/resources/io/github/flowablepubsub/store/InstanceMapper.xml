@@ -2,31 +2,36 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.InstanceMapper">
 
-    <sql id="waitGroup">
-        concat(coalesce(PROC_DEF_ID_, ''), '|', coalesce(ACTIVITY_ID_, ''), '|', EVENT_TYPE_, '|', coalesce(EVENT_NAME_, ''), '|',
-            coalesce(TENANT_ID_, ''))
-    </sql>
+    <!--
+        The subscriptions "s" are read with their executions "x". A migration leaves the old definition and activity on
+        the subscription of a receive task or boundary event, so those of the execution count.
+    -->
+    <sql id="execution">left join ${prefix}ACT_RU_EXECUTION x on x.ID_ = s.EXECUTION_ID_</sql>
 
+    <sql id="waitGroup">
+        concat(coalesce(x.PROC_DEF_ID_, ''), '|', coalesce(x.ACT_ID_, ''), '|', coalesce(s.ACTIVITY_ID_, ''), '|', s.EVENT_TYPE_, '|',
+            coalesce(s.EVENT_NAME_, ''), '|', coalesce(s.TENANT_ID_, ''))
+    </sql>
     <!-- PostgreSQL's concat() takes twice as long. -->
     <sql id="waitGroup" databaseId="postgres">
-        (coalesce(PROC_DEF_ID_, '') || '|' || coalesce(ACTIVITY_ID_, '') || '|' || EVENT_TYPE_ || '|' || coalesce(EVENT_NAME_, '') || '|'
-            || coalesce(TENANT_ID_, ''))
+        (coalesce(x.PROC_DEF_ID_, '') || '|' || coalesce(x.ACT_ID_, '') || '|' || coalesce(s.ACTIVITY_ID_, '') || '|' || s.EVENT_TYPE_ || '|'
+            || coalesce(s.EVENT_NAME_, '') || '|' || coalesce(s.TENANT_ID_, ''))
     </sql>
 
     <sql id="subscriptions">
-        from ${prefix}ACT_RU_EVENT_SUBSCR
-        where EVENT_TYPE_ not in ('signal', 'compensate', 'variable') and (EXECUTION_ID_ is not null or SUB_SCOPE_ID_ is not null)
+        from ${prefix}ACT_RU_EVENT_SUBSCR s <include refid="execution"/>
+        where s.EVENT_TYPE_ not in ('signal', 'compensate', 'variable') and (s.EXECUTION_ID_ is not null or s.SUB_SCOPE_ID_ is not null)
         <if test="instances != null">
-            and (PROC_INST_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
-                or SCOPE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>)
+            and (s.PROC_INST_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
+                or s.SCOPE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>)
         </if>
     </sql>
 
     <sql id="withinCutoffs">
         <foreach collection="${cutoffs}" item="c" open="(" separator=" or " close=")">
-            (CREATED_ &lt;= #{c.createdBy}
-                and EVENT_TYPE_ in <foreach collection="c.eventTypes" item="v" open="(" separator="," close=")">#{v}</foreach>
-                and coalesce(ACTIVITY_ID_, '') in <foreach collection="c.activities" item="v" open="(" separator="," close=")">#{v}</foreach>
+            (s.CREATED_ &lt;= #{c.createdBy}
+                and s.EVENT_TYPE_ in <foreach collection="c.eventTypes" item="v" open="(" separator="," close=")">#{v}</foreach>
+                and coalesce(s.ACTIVITY_ID_, '') in <foreach collection="c.activities" item="v" open="(" separator="," close=")">#{v}</foreach>
                 <if test="c.groups != null">
                     and <include refid="waitGroup"/> in <foreach collection="c.groups" item="v" open="(" separator="," close=")">#{v}</foreach>
                 </if>)
@@ -38,12 +43,12 @@
     </sql>
 
     <select id="waitGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitGroup" flushCache="true">
-        select <include refid="waitGroup"/> GROUP_, g.* from (
-            select EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '') TENANT_ID_,
-                count(*) SUBSCRIPTIONS_, min(CREATED_) OLDEST_
-            <include refid="subscriptions"/>
-            group by EVENT_TYPE_, EVENT_NAME_, PROC_DEF_ID_, ACTIVITY_ID_, coalesce(TENANT_ID_, '')
-                <foreach collection="times" item="v">, (CREATED_ &lt;= #{v})</foreach>) g
+        select <include refid="waitGroup"/> GROUP_, s.EVENT_TYPE_, s.EVENT_NAME_, x.PROC_DEF_ID_,
+            coalesce(x.ACT_ID_, s.ACTIVITY_ID_) ACTIVITY_, coalesce(s.ACTIVITY_ID_, '') SUBSCRIBED_AT_,
+            coalesce(s.TENANT_ID_, '') TENANT_, count(*) SUBSCRIPTIONS_, min(s.CREATED_) OLDEST_
+        <include refid="subscriptions"/>
+        group by s.EVENT_TYPE_, s.EVENT_NAME_, x.PROC_DEF_ID_, x.ACT_ID_, s.ACTIVITY_ID_, s.TENANT_ID_
+            <foreach collection="times" item="v">, (s.CREATED_ &lt;= #{v})</foreach>
     </select>
 
     <!-- PostgreSQL sorts the ids to group them, which is twice as fast in binary order. -->
@@ -54,17 +59,20 @@
                     max(case when <include refid="withinCutoffs"><property name="cutoffs" value="overdue"/></include> then 1 else 0 end)
                 </if> LATE_
             <include refid="selected"/>
-            group by coalesce(PROC_INST_ID_, SCOPE_ID_) <if test="_databaseId == 'postgres'">collate "C"</if>) i
+            group by coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) <if test="_databaseId == 'postgres'">collate "C"</if>) i
     </select>
 
     <!-- The columns of a WaitRow, from the subscriptions "s" and the tables of "waitJoins". -->
     <sql id="waitRow">
-        s.ID_, s.GROUP_, coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_, coalesce(s.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_,
-        <if test="cases">coalesce(s.ACTIVITY_ID_, p.ITEM_DEFINITION_ID_) ACTIVITY_, coalesce(e.BUSINESS_KEY_, c.BUSINESS_KEY_) KEY_,</if>
-        <if test="!cases">s.ACTIVITY_ID_, e.BUSINESS_KEY_,</if> s.CREATED_, s.CONFIGURATION_
+        s.ID_, <include refid="waitGroup"/> GROUP_, coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_,
+        coalesce(x.PROC_DEF_ID_, s.SCOPE_DEFINITION_ID_) DEFINITION_,
+        coalesce(x.ACT_ID_, s.ACTIVITY_ID_ <if test="cases">, p.ITEM_DEFINITION_ID_</if>) ACTIVITY_,
+        <if test="cases">coalesce(e.BUSINESS_KEY_, c.BUSINESS_KEY_) KEY_,</if>
+        <if test="!cases">e.BUSINESS_KEY_,</if> s.CREATED_, s.CONFIGURATION_
     </sql>
 
     <sql id="waitJoins">
+        <include refid="execution"/>
         left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
         <if test="cases">
             left join ${prefix}ACT_CMMN_RU_CASE_INST c on c.ID_ = s.SCOPE_ID_
@@ -74,10 +82,9 @@
 
     <select id="waits" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
         select <include refid="waitRow"/> from (
-            select l.*, <include refid="waitGroup"/> GROUP_ from (
-                select * <include refid="selected"/>
-                <if test="after != null">and CREATED_ >= #{after.since} and (CREATED_ > #{after.since} or ID_ > #{after.id})</if>
-                order by CREATED_ <if test="newest">desc</if>, ID_ limit #{limit}) l) s
+            select s.* <include refid="selected"/>
+            <if test="after != null">and s.CREATED_ >= #{after.since} and (s.CREATED_ > #{after.since} or s.ID_ > #{after.id})</if>
+            order by s.CREATED_ <if test="newest">desc</if>, s.ID_ limit #{limit}) s
         <include refid="waitJoins"/>
         order by s.CREATED_, s.ID_
     </select>
@@ -85,10 +92,9 @@
     <select id="waitsWith" resultType="io.github.flowablepubsub.store.InstanceMapper$WaitRow" flushCache="true">
         <bind name="instances" value="null"/>
         select <include refid="waitRow"/> from (
-            select l.*, <include refid="waitGroup"/> GROUP_ from (
-                select * <include refid="selected"/>
-                and CONFIGURATION_ in <foreach collection="configurations" item="v" open="(" separator="," close=")">#{v}</foreach>
-                order by CREATED_, ID_ limit #{limit}) l) s
+            select s.* <include refid="selected"/>
+            and s.CONFIGURATION_ in <foreach collection="configurations" item="v" open="(" separator="," close=")">#{v}</foreach>
+            order by s.CREATED_, s.ID_ limit #{limit}) s
         <include refid="waitJoins"/>
     </select>
 
@@ -108,7 +114,7 @@
 
     <!-- An asynchronous task with sendSynchronously sends in its continuation job. -->
     <sql id="jobTable">
-        select ID_, ${state} STATE_, PROC_DEF_ID_, ELEMENT_ID_, PROCESS_INSTANCE_ID_, EXECUTION_ID_, TENANT_ID_, CREATE_TIME_, DUEDATE_,
+        select ID_, ${state} STATE_, ELEMENT_ID_, PROCESS_INSTANCE_ID_, EXECUTION_ID_, TENANT_ID_, CREATE_TIME_, DUEDATE_,
             EXCEPTION_MSG_
         from ${prefix}${table}
         where HANDLER_TYPE_ in ('async-send-event', 'async-continuation') and PROC_DEF_ID_ is not null and ELEMENT_ID_ is not null
@@ -117,6 +123,7 @@
             <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></if>
     </sql>
 
+    <!-- The jobs "j" with their instances "e", whose definition counts: a migration does not update every job. -->
     <sql id="allJobs">
         (
             <include refid="jobTable"><property name="table" value="ACT_RU_JOB"/>
@@ -127,20 +134,21 @@
                 <property name="state" value="'FAILING'"/></include>
             union all <include refid="jobTable"><property name="table" value="ACT_RU_DEADLETTER_JOB"/>
                 <property name="state" value="'DEAD_LETTERED'"/></include>) j
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_
     </sql>
 
-    <sql id="jobGroup">concat(j.PROC_DEF_ID_, '|', j.ELEMENT_ID_, '|', j.STATE_)</sql>
+    <sql id="jobGroup">concat(e.PROC_DEF_ID_, '|', j.ELEMENT_ID_, '|', j.STATE_)</sql>
 
     <select id="jobGroups" resultType="io.github.flowablepubsub.store.InstanceMapper$JobGroup" flushCache="true">
-        select <include refid="jobGroup"/> GROUP_, j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_, count(*) JOBS_,
+        select <include refid="jobGroup"/> GROUP_, j.STATE_, e.PROC_DEF_ID_, j.ELEMENT_ID_, count(*) JOBS_,
             min(j.CREATE_TIME_) OLDEST_
-        from <include refid="allJobs"/> group by j.STATE_, j.PROC_DEF_ID_, j.ELEMENT_ID_
+        from <include refid="allJobs"/> group by j.STATE_, e.PROC_DEF_ID_, j.ELEMENT_ID_
     </select>
 
     <select id="jobs" resultType="io.github.flowablepubsub.store.InstanceMapper$JobRow" flushCache="true">
         select j.ID_, <include refid="jobGroup"/> GROUP_, j.PROCESS_INSTANCE_ID_, j.EXECUTION_ID_, e.BUSINESS_KEY_,
             coalesce(j.TENANT_ID_, '') TENANT_, j.CREATE_TIME_, j.DUEDATE_, j.EXCEPTION_MSG_
-        from <include refid="allJobs"/> left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_
+        from <include refid="allJobs"/>
         where <include refid="jobGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by j.STATE_, j.CREATE_TIME_ limit #{limit}
     </select>

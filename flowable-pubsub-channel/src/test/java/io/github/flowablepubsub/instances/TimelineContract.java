@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
@@ -11,6 +12,7 @@ import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,10 +24,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.migration.ActivityMigrationMapping;
+import org.flowable.engine.repository.ProcessDefinition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The sends, called instances, failed jobs and tokens of one order, on each database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -339,6 +345,57 @@ abstract class TimelineContract {
         assertThat(inbox.search(instance).instances())
                 .extracting(Timeline.Instance::correlationKey)
                 .containsExactly("n-77");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kept, kept, warten", "moved, moved-on, warten", "mapped, mapped, renamed"})
+    void aMigratedInstanceWaitsInItsNewDefinition(String from, String to, String activity) {
+        String model = Models.process(
+                from,
+                "<receiveTask id='warten' name='Old'>" + Models.eventOf("auftragAbgeschlossen") + "</receiveTask>",
+                "<boundaryEvent id='cancel' attachedToRef='warten'>" + Models.eventOf("request") + "</boundaryEvent>"
+                        + Models.flow("cancel", "end"));
+        lab.node.deployProcess(model);
+        String instance = lab.startOrder(from, from + "-1");
+        lab.inbox.sql("update ACT_RU_EVENT_SUBSCR set CREATED_ = '2020-01-01 00:00:00' where PROC_INST_ID_ = '"
+                + instance + "'");
+        ProcessDefinition old = latest(from);
+        lab.node.deployProcess(model.replace(from, to).replace("Old", "New").replace("warten", activity));
+        String current = latest(to).getId();
+        var migration = lab.node
+                .engine
+                .getProcessMigrationService()
+                .createProcessInstanceMigrationBuilder()
+                .migrateToProcessDefinition(current);
+        if (!activity.equals("warten")) {
+            migration.addActivityMigrationMapping(ActivityMigrationMapping.createMappingFor("warten", activity));
+        }
+        migration.migrate(instance);
+        lab.node.engine.getRepositoryService().deleteDeployment(old.getDeploymentId());
+
+        for (List<WaitingInstance> waits : List.of(
+                inbox.waiting(100).instances(),
+                inbox.overdue(100).instances(),
+                inbox.waiting(new Waits.Filter(to, activity, null, null, false), null, 100)
+                        .instances(),
+                inbox.search(from + "-1").waiting())) {
+            assertThat(waits)
+                    .filteredOn(wait -> wait.instance().equals(instance) && !wait.optional())
+                    .extracting(WaitingInstance::definition, WaitingInstance::activity, WaitingInstance::activityName)
+                    .containsExactly(tuple(current, activity, "New"));
+        }
+        assertThat(inbox.progress(instance).orElseThrow().tokens())
+                .containsExactly(new Progress.Tokens(activity, null, Progress.State.OVERDUE, 1));
+    }
+
+    private ProcessDefinition latest(String key) {
+        return lab.node
+                .engine
+                .getRepositoryService()
+                .createProcessDefinitionQuery()
+                .processDefinitionKey(key)
+                .latestVersion()
+                .singleResult();
     }
 
     @Test
