@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.engine.impl.util.CommandContextUtil;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the jobs of send tasks that publish to Pub/Sub, within a transaction. */
@@ -124,8 +123,7 @@ final class SendQuery {
      * because they can call beans.
      */
     Optional<Task> task(String definition, String activity) {
-        if (!(definitions.element(definition, activity).orElse(null)
-                instanceof SendEventServiceTask task)) {
+        if (!(definitions.element(definition, activity).orElse(null) instanceof SendEventServiceTask task)) {
             return Optional.empty();
         }
         String keys = task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()

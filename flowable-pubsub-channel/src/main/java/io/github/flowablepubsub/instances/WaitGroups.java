@@ -91,12 +91,12 @@ final class WaitGroups {
     Cutoff cutoff(List<Expectation> groups, Instant createdBy) {
         Set<String> eventTypes =
                 groups.stream().map(group -> group.point().group().eventType()).collect(Collectors.toSet());
-        Set<String> activities =
-                groups.stream().map(group -> group.point().group().subscribedAt()).collect(Collectors.toSet());
+        Set<String> activities = groups.stream()
+                .map(group -> group.point().group().subscribedAt())
+                .collect(Collectors.toSet());
         long admitted = partsByGroup.values().stream()
                 .map(parts -> parts.get(0))
-                .filter(group -> eventTypes.contains(group.eventType())
-                        && activities.contains(group.subscribedAt()))
+                .filter(group -> eventTypes.contains(group.eventType()) && activities.contains(group.subscribedAt()))
                 .count();
         List<String> ids = groups.stream().map(Expectation::id).toList();
         return new Cutoff(eventTypes, activities, admitted == ids.size() ? null : ids, createdBy);

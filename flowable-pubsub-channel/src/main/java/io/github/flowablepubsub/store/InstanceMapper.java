@@ -27,7 +27,10 @@ public interface InstanceMapper {
             String eventType,
             @Nullable String messageName,
             @Nullable String processDefinition,
-            @Nullable String activity, String subscribedAt, String tenantId, Long subscriptions,
+            @Nullable String activity,
+            String subscribedAt,
+            String tenantId,
+            Long subscriptions,
             Instant oldest) {}
 
     /**

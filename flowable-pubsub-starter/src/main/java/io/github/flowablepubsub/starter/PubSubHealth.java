@@ -32,7 +32,7 @@ final class PubSubHealth {
     private static final String UP = "UP";
 
     /** How long a health check waits for table statistics: below the default timeout of a Kubernetes probe. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TABLE_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
@@ -61,7 +61,7 @@ final class PubSubHealth {
     record Report(String status, Map<String, Object> details) {}
 
     Report report() {
-        Snapshot table = runtime.table().look(PATIENCE);
+        Snapshot table = runtime.table().look(TABLE_TIMEOUT);
         Map<String, Object> details = details();
         Map<String, String> warnings = warnings(table);
         details.put("table", table(table));
@@ -114,7 +114,7 @@ final class PubSubHealth {
         }
         runtime.relayFailure()
                 .ifPresent(failure -> warnings.put(
-                        "the relay keeps failing, so this node delivers nothing: " + failure
+                        "the relay keeps failing: " + failure
                                 + ". Check the database, and that its schema fits this release",
                         "DOWN"));
         List<StuckDelivery> stuck = runtime.stuckDeliveries();
