@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.reading.Decoder;
+import io.github.flowablepubsub.version.FlowableVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -216,6 +217,11 @@ public final class ChannelConfigReader {
                 "claimCheckDelegateExpression",
                 "needs deserializerType json, and neither eventFilterDelegateExpression nor"
                         + " channelEventTenantIdDetection.jsonPointerExpression: they would see no body");
+        check.require(
+                config.eventFilterDelegateExpression() == null || FlowableVersion.hasEventFilters(),
+                "eventFilterDelegateExpression",
+                "needs Flowable 7.0.1 or later, but this is " + FlowableVersion.name()
+                        + "; upgrade Flowable, or use a filter on the Pub/Sub subscription");
         if (config.policy().ack() == Ack.AFTER_CORRELATION) {
             checkWithoutBuffer(check, "policy", file.path("policy"));
             file.at("/policy/events")

@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
+import io.github.flowablepubsub.support.Logs;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,12 @@ final class ChannelCredentials {
         Choice choice = expression == null ? byDefault() : new Choice(named(channelKey, expression), expression, false);
         // Keyed by the expression too, because tenants may have channels with the same key.
         if (!choice.source().equals(logged.put(List.of(channelKey, String.valueOf(expression)), choice.source()))) {
-            log.atLevel(choice.doubtful() ? Level.WARN : Level.INFO)
-                    .log("Channel {} authenticates with {}", channelKey, choice.source());
+            Logs.at(
+                    choice.doubtful() ? Level.WARN : Level.INFO,
+                    log,
+                    "Channel {} authenticates with {}",
+                    channelKey,
+                    choice.source());
         }
         return choice.provider();
     }

@@ -17,6 +17,8 @@ import io.github.flowablepubsub.publisher.SendJobs;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.version.FlowableVersion;
+import io.github.flowablepubsub.version.SchemaManagers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -132,7 +134,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
      * Registers the channel type and the plugin's schema. Called by Flowable while it builds an engine.
      *
      * @throws IllegalStateException if this configurator already serves another engine
-     * @throws org.flowable.common.engine.api.FlowableException if Flowable is older than 7.1.0
+     * @throws org.flowable.common.engine.api.FlowableException if Flowable is older than 6.8.0
      */
     @Override
     public void beforeInit(AbstractEngineConfiguration engine) {
@@ -140,7 +142,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             return;
         }
         if (enabled) {
-            MinimumFlowable.check();
+            FlowableVersion.requireSupported();
             if (engine instanceof ProcessEngineConfigurationImpl) {
                 EngineListeners.install(engine);
             }
@@ -155,8 +157,8 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             }
             install(configurator.getEventEngineConfiguration());
             if (enabled) {
-                // The root engine owns the schema; it is the one with the event registry.
-                engine.addAdditionalSchemaManager(new InboxSchemaManager(engine));
+                // The root engine is the one with the event registry.
+                SchemaManagers.addToRoot(engine, InboxSchemaManager::new);
             }
         }
     }
@@ -248,6 +250,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             return;
         }
         if (engine instanceof ProcessEngineConfigurationImpl processEngine) {
+            SchemaManagers.addToProcessEngine(processEngine, InboxSchemaManager::new);
             InboxTransactions.registerMappers(processEngine.getSqlSessionFactory());
             Components node =
                     new Components(settings, channels, processEngine, eventRegistry, connections(eventRegistry));

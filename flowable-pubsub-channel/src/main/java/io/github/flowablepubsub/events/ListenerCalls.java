@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.events;
 
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Logs;
 import io.github.flowablepubsub.support.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,17 +23,18 @@ final class ListenerCalls {
             Class<?> type = listener.getClass();
             // A wrong cast fails the same way for every message, so one report is enough.
             boolean cast = e instanceof ClassCastException;
-            log.atLevel((cast ? casts : failures).allows(type) ? Level.WARN : Level.DEBUG)
-                    .setCause(e)
-                    .log(
-                            "The listener {} failed on {}; messages and other listeners are not affected. {}",
-                            type.getName(),
-                            Texts.printable(event.toString()),
-                            cast
-                                    ? "A FlowableEventListener for all types also gets FlowablePubSubEvent, whose type is"
-                                            + " not a FlowableEngineEventType: check with instanceof before casting. Further"
-                                            + " failed casts of this listener are logged at DEBUG"
-                                    : "Its further failures within a minute are logged at DEBUG");
+            Logs.at(
+                    (cast ? casts : failures).allows(type) ? Level.WARN : Level.DEBUG,
+                    log,
+                    "The listener {} failed on {}; messages and other listeners are not affected. {}",
+                    type.getName(),
+                    Texts.printable(event.toString()),
+                    cast
+                            ? "A FlowableEventListener for all types also gets FlowablePubSubEvent, whose type is"
+                                    + " not a FlowableEngineEventType: check with instanceof before casting. Further"
+                                    + " failed casts of this listener are logged at DEBUG"
+                            : "Its further failures within a minute are logged at DEBUG",
+                    e);
         }
     }
 }

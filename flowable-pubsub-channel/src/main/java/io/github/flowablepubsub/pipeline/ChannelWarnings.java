@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Logs;
 import io.github.flowablepubsub.support.NearMiss;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
@@ -38,13 +39,14 @@ final class ChannelWarnings {
     void missingFields(
             RegisteredChannel channel, EventDefinitions.Known event, String messageId, Map<String, String> hints) {
         boolean first = hinted.allows(event.id());
-        log.atLevel(first ? Level.WARN : Level.DEBUG)
-                .log(
-                        "Message {} of channel {} lacks fields of event {}: {}. Further such messages are logged at DEBUG",
-                        messageId,
-                        channel.id(),
-                        event.model().getKey(),
-                        String.join(". ", hints.values()));
+        Logs.at(
+                first ? Level.WARN : Level.DEBUG,
+                log,
+                "Message {} of channel {} lacks fields of event {}: {}. Further such messages are logged at DEBUG",
+                messageId,
+                channel.id(),
+                event.model().getKey(),
+                String.join(". ", hints.values()));
         if (first) {
             hints.keySet().forEach(emptyFields::allows); // they have had their warning
         }

@@ -18,7 +18,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.AbstractSqlScriptBasedDbSchemaManager;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.db.DbSqlSessionFactory;
+import org.flowable.common.engine.impl.lock.LockManagerImpl;
 
 /**
  * Creates, upgrades, checks and drops the inbox tables together with the engine's, following its
@@ -49,7 +53,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
 
     private final AbstractEngineConfiguration engine;
 
-    /** Creates the manager for the root engine, which owns the schema. */
+    /** Creates the manager for the engine that owns the schema. */
     public InboxSchemaManager(AbstractEngineConfiguration engine) {
         this.engine = engine;
     }
@@ -135,11 +139,11 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
      * searches all schemas, and may find another application's inbox.
      */
     private boolean isOnlyInAnotherSchema() {
-        var database = getDatabaseConfiguration();
+        var database = database();
         if (database.isTablePrefixIsSchema()) {
             return false; // the connection's schema says nothing about where the tables belong
         }
-        Connection connection = database.getConnection();
+        Connection connection = connection();
         String table = prependDatabaseTablePrefix(TABLE);
         String stored = database.getDatabaseType().equals("postgres") ? table.toLowerCase(Locale.ROOT) : table;
         try (ResultSet own =
@@ -150,15 +154,31 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         }
     }
 
+    private static DbSqlSessionFactory database() {
+        return Context.getCommandContext().getSession(DbSqlSession.class).getDbSqlSessionFactory();
+    }
+
+    private static Connection connection() {
+        return Context.getCommandContext()
+                .getSession(DbSqlSession.class)
+                .getSqlSession()
+                .getConnection();
+    }
+
     private String script(String directory, String step) {
-        return getResourceForDbOperation(
-                directory, step, COMPONENT, getDatabaseConfiguration().getDatabaseType());
+        return getResourceForDbOperation(directory, step, COMPONENT, database().getDatabaseType());
     }
 
     @Override
     public void schemaCreate() {
         if (engine.isUseLockForDatabaseSchemaUpdate()) {
-            engine.getLockManager("pubsubDbSchemaLock").waitForLockRunAndRelease(engine.getSchemaLockWaitTime(), () -> {
+            // Not getLockManager: its return type has moved to another package in Flowable 7.1.
+            var lock = new LockManagerImpl(
+                    engine.getCommandExecutor(),
+                    "pubsubDbSchemaLock",
+                    engine.getLockPollRate(),
+                    engine.getEngineCfgKey());
+            lock.waitForLockRunAndRelease(engine.getSchemaLockWaitTime(), () -> {
                 createOrUpgrade();
                 return null;
             });
@@ -195,7 +215,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     @Override
     protected void executeSchemaResource(String operation, String component, String resourceName, InputStream script) {
         try {
-            String prefix = getDatabaseConfiguration().getDatabaseTablePrefix();
+            String prefix = database().getDatabaseTablePrefix();
             String sql = new String(script.readAllBytes(), StandardCharsets.UTF_8)
                     .replaceAll(
                             "(table|table if not exists|table if exists|on|into|from|update) (FLW_PUBSUB|ACT_GE|ACT_RU)_",
@@ -224,11 +244,10 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
         logger.info("Upgrading the Pub/Sub channel's tables with {}", resourceName);
         lockInbox();
         for (String sql : Splitter.on(';').trimResults().omitEmptyStrings().split(script.replaceAll("(?m)^--.*", ""))) {
-            try (Statement statement =
-                    getDatabaseConfiguration().getConnection().createStatement()) {
+            try (Statement statement = connection().createStatement()) {
                 statement.execute(sql);
             } catch (SQLException e) {
-                boolean mysql = getDatabaseConfiguration().getDatabaseType().equals("mysql");
+                boolean mysql = database().getDatabaseType().equals("mysql");
                 if (!mysql || !MYSQL_ALREADY_APPLIED.contains(e.getErrorCode())) {
                     throw new FlowableException(
                             "Can't upgrade the Pub/Sub channel's tables. Fix the cause and start again. This statement of "
@@ -245,12 +264,10 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
      * a new column would deadlock with deliveries on other nodes, so the strongest lock comes first.
      */
     private void lockInbox() {
-        var database = getDatabaseConfiguration();
+        var database = database();
         try {
-            if (database.getDatabaseType().equals("postgres")
-                    && !database.getConnection().getAutoCommit()) {
-                UpgradeLock.acquire(
-                        database.getConnection(), database.getDatabaseTablePrefix() + TABLE, UpgradeLock.TIMEOUTS);
+            if (database.getDatabaseType().equals("postgres") && !connection().getAutoCommit()) {
+                UpgradeLock.acquire(connection(), database.getDatabaseTablePrefix() + TABLE, UpgradeLock.TIMEOUTS);
             }
         } catch (SQLException e) {
             throw new FlowableException("Can't lock " + TABLE + " for its upgrade. Fix the cause and start again", e);

@@ -1,0 +1,85 @@
+package io.github.flowablepubsub.version;
+
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.job.api.JobInfo;
+import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;
+import org.flowable.job.service.impl.asyncexecutor.JobExecutionObservation;
+import org.flowable.job.service.impl.asyncexecutor.JobExecutionObservationProvider;
+
+/**
+ * Applies {@link JobPermits} through the executor's observations, the only hook that knows the job and runs before its
+ * transaction takes a connection. Flowable before 7.2 can't load this class.
+ */
+final class LimitingObservations implements JobExecutionObservationProvider {
+    private final JobExecutionObservationProvider observations;
+    private final String handlerType;
+    private final JobPermits permits;
+
+    private LimitingObservations(JobExecutionObservationProvider observations, String handlerType, JobPermits permits) {
+        this.observations = observations;
+        this.handlerType = handlerType;
+        this.permits = permits;
+    }
+
+    static void install(AbstractAsyncExecutor executor, String handlerType, JobPermits permits) {
+        executor.setJobExecutionObservationProvider(
+                new LimitingObservations(executor.getJobExecutionObservationProvider(), handlerType, permits));
+    }
+
+    @Override
+    public JobExecutionObservation create(JobInfo job) {
+        JobExecutionObservation observation = observations.create(job);
+        // A full executor may run a job on the thread that created it, which may hold a permit already.
+        boolean nested = Context.getCommandContext() != null;
+        return handlerType.equals(job.getJobHandlerType()) && !nested ? new Limited(observation) : observation;
+    }
+
+    private final class Limited implements JobExecutionObservation {
+        private final JobExecutionObservation observation;
+        private boolean acquired;
+
+        Limited(JobExecutionObservation observation) {
+            this.observation = observation;
+        }
+
+        @Override
+        public void start() {
+            observation.start();
+            try {
+                permits.acquire();
+                acquired = true;
+            } catch (InterruptedException e) {
+                // Throwing would leave the job locked. The interrupt fails its publish, and the job is rescheduled.
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void stop() {
+            if (acquired) {
+                permits.release();
+            }
+            observation.stop();
+        }
+
+        @Override
+        public Scope lockScope() {
+            return observation.lockScope();
+        }
+
+        @Override
+        public void lockError(Throwable failure) {
+            observation.lockError(failure);
+        }
+
+        @Override
+        public Scope executionScope() {
+            return observation.executionScope();
+        }
+
+        @Override
+        public void executionError(Throwable failure) {
+            observation.executionError(failure);
+        }
+    }
+}

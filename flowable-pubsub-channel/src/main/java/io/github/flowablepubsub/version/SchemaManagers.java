@@ -1,0 +1,70 @@
+package io.github.flowablepubsub.version;
+
+import io.github.flowablepubsub.Internal;
+import java.util.function.Function;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.db.SchemaManager;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.db.ProcessDbSchemaManager;
+
+/**
+ * Makes Flowable manage further tables together with its own. Since 7.1 the root engine manages the tables of all
+ * engines, and accepts additional managers. Before, each engine manages its own. Call both methods: one of them acts.
+ */
+@Internal
+public final class SchemaManagers {
+
+    private SchemaManagers() {}
+
+    /** Adds the manager to the root engine, before that is initialized. */
+    public static void addToRoot(
+            AbstractEngineConfiguration root, Function<AbstractEngineConfiguration, SchemaManager> manager) {
+        if (FlowableVersion.hasAdditionalSchemaManagers()) {
+            root.addAdditionalSchemaManager(manager.apply(root));
+        }
+    }
+
+    /** Adds the manager to the process engine, after that is initialized. */
+    public static void addToProcessEngine(
+            ProcessEngineConfigurationImpl engine, Function<AbstractEngineConfiguration, SchemaManager> manager) {
+        if (!FlowableVersion.hasAdditionalSchemaManagers()) {
+            engine.setSchemaManager(new Both(engine.getSchemaManager(), manager.apply(engine)));
+        }
+    }
+
+    /** Extends Flowable's class, because the engine casts its manager to that when it closes. */
+    private static final class Both extends ProcessDbSchemaManager {
+        private final SchemaManager engine;
+        private final SchemaManager added;
+
+        Both(SchemaManager engine, SchemaManager added) {
+            this.engine = engine;
+            this.added = added;
+        }
+
+        @Override
+        public void schemaCreate() {
+            engine.schemaCreate();
+            added.schemaCreate();
+        }
+
+        @Override
+        public String schemaUpdate() {
+            String feedback = engine.schemaUpdate();
+            added.schemaUpdate();
+            return feedback;
+        }
+
+        @Override
+        public void schemaCheckVersion() {
+            engine.schemaCheckVersion();
+            added.schemaCheckVersion();
+        }
+
+        @Override
+        public void schemaDrop() {
+            added.schemaDrop();
+            engine.schemaDrop();
+        }
+    }
+}

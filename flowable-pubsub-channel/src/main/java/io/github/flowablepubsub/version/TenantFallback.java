@@ -1,0 +1,43 @@
+package io.github.flowablepubsub.version;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.flowable.eventsubscription.api.EventSubscription;
+
+/** Gives Flowable before 7.2 the tenant fallback of later versions, where an event starts each definition once. */
+@Internal
+public final class TenantFallback {
+
+    private TenantFallback() {}
+
+    /**
+     * Leaves out the start events without a tenant whose definition the event's tenant has deployed itself.
+     *
+     * @param found the BPMN or the CMMN subscriptions that Flowable found for an event with a tenant
+     */
+    public static List<EventSubscription> withoutOverriddenStarts(
+            List<EventSubscription> found, Function<EventSubscription, String> definitionKey) {
+        if (found.stream().allMatch(TenantFallback::hasTenant)) {
+            return found;
+        }
+        Set<String> own = found.stream()
+                .filter(each -> isStart(each) && hasTenant(each))
+                .map(definitionKey)
+                .collect(Collectors.toSet());
+        return found.stream()
+                .filter(each -> hasTenant(each) || !isStart(each) || !own.contains(definitionKey.apply(each)))
+                .toList();
+    }
+
+    private static boolean hasTenant(EventSubscription subscription) {
+        return !Strings.isNullOrEmpty(subscription.getTenantId());
+    }
+
+    private static boolean isStart(EventSubscription subscription) {
+        return subscription.getProcessInstanceId() == null && subscription.getScopeId() == null;
+    }
+}
