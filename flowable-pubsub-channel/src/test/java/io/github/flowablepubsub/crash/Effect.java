@@ -24,6 +24,10 @@ public final class Effect implements JavaDelegate {
     static final String AFTER = "after";
 
     /** For the processes that this node works on. */
+    static void removeHooks() {
+        HOOKS.clear();
+    }
+
     static void hook(String node, Hook hook) {
         HOOKS.put(node, hook);
     }

@@ -107,6 +107,7 @@ final class Setting implements AutoCloseable {
         while (!opened.isEmpty()) {
             opened.pop().run();
         }
+        Effect.removeHooks();
         server.close();
     }
 }

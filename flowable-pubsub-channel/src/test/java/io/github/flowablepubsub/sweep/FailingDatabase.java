@@ -41,6 +41,7 @@ final class FailingDatabase {
     private Call target;
     private Fault fault;
     private Instant failedAt;
+    private volatile boolean failedTheProbe;
     private volatile Instant lastWork = Instant.MIN;
 
     /** Starts a step, in which this call fails; none if it is null. */
@@ -50,6 +51,7 @@ final class FailingDatabase {
         target = failing;
         fault = how;
         failedAt = null;
+        failedTheProbe = false;
     }
 
     synchronized List<Call> calls() {
@@ -58,6 +60,10 @@ final class FailingDatabase {
 
     synchronized boolean hasFailed() {
         return failedAt != null;
+    }
+
+    boolean hasFailedTheProbe() {
+        return failedTheProbe;
     }
 
     /** Returns whether only timers have used the database for a moment. */
@@ -165,6 +171,9 @@ final class FailingDatabase {
         }
 
         private void fail(Fault due) throws SQLException {
+            if (Thread.currentThread().getName().equals("pubsub-probe")) {
+                failedTheProbe = true;
+            }
             connection.rollback();
             lost = due.cause() == Fault.Cause.LOST_CONNECTION;
             aborted = due.exception();

@@ -154,24 +154,19 @@ class StatementSweepTest {
         long nacks = shop.server.stats(Shop.SUBSCRIPTION).nacks();
         shop.failing.begin(failing, fault);
         step.play().run();
-        if (step.nacks() != Story.UNLIMITED) {
-            Story.until("a quiet database", shop.failing::isQuiet);
+        if (!step.leavesMessage()) {
+            Story.until(
+                    "all acks and a quiet database",
+                    () -> shop.server.unacked(Shop.SUBSCRIPTION) == 0 && shop.failing.isQuiet());
         }
+        // Only a node whose probe fails may be cut off, and it nacks each message once.
         assertThat(shop.server.stats(Shop.SUBSCRIPTION).nacks() - nacks)
                 .as("nacks, which use up delivery attempts")
-                .isLessThanOrEqualTo(step.nacks() + (failsTheProbe(failing, fault) ? step.messages() : 0));
+                .isLessThanOrEqualTo(step.nacks() + (shop.failing.hasFailedTheProbe() ? step.messages() : 0));
         if (failing != null) {
             planned.incrementAndGet();
             injected.addAndGet(shop.failing.hasFailed() ? 1 : 0);
         }
-    }
-
-    /** A node whose probe fails may be cut off, and nacks each message once. */
-    private static boolean failsTheProbe(Call failing, Fault fault) {
-        return failing != null
-                && fault.lasting()
-                && (fault.cause() == Fault.Cause.LOST_CONNECTION
-                        || failing.name().contains("flw_pubsub_lane"));
     }
 
     private Story newStory(Shop shop) {
