@@ -178,6 +178,7 @@ class DirectOrderTest {
     /** A node with one thread, which must not wait for a key that another node has in work, also when that key is new. */
     @Test
     @Tag("extended")
+    @Tag("once")
     void aKeyInWorkElsewhereHoldsUpNoOtherKey() throws InterruptedException {
         channel("fremd", SubscriptionOptions.DEFAULT);
         lab.startOrder("immer", "langsam");

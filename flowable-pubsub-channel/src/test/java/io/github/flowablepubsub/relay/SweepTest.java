@@ -85,6 +85,7 @@ class SweepTest {
 
     @Test
     @Tag("extended")
+    @Tag("once")
     void whatSomebodyChangedByHandIsLookedAt() {
         lab.startOrder("auftrag-ausfuehrung", "ohne-zeit0");
         store("hand", "ohne-zeit", 1, 1, "'OPEN', null");
