@@ -7,18 +7,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.flowable.cmmn.api.runtime.CaseInstance;
+import org.flowable.cmmn.api.runtime.CaseInstanceBuilder;
 import org.flowable.cmmn.api.runtime.CaseInstanceQuery;
+import org.flowable.cmmn.api.runtime.PlanItemInstanceState;
 import org.flowable.cmmn.engine.CmmnEngineConfiguration;
 import org.flowable.cmmn.engine.impl.eventregistry.CmmnEventRegistryEventConsumer;
 import org.flowable.cmmn.engine.impl.persistence.entity.CaseInstanceEntity;
 import org.flowable.cmmn.engine.impl.persistence.entity.PlanItemInstanceEntity;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
+import org.flowable.cmmn.model.EventListener;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
-import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
-import org.flowable.eventregistry.api.EventConsumerInfo;
 import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.impl.constant.EventConstants;
 import org.flowable.eventregistry.impl.consumer.CorrelationKey;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
@@ -47,22 +49,40 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
                 .getKey();
     }
 
+    /** Triggers an active plan item instance, or an available event listener. */
     void trigger(EventSubscription waiting, EventInstance event) {
-        boolean taken = handleEventSubscription(
-                cmmnEngineConfiguration.getCmmnRuntimeService(),
-                waiting,
-                event,
-                List.of(),
-                new EventConsumerInfo(
-                        waiting.getId(), waiting.getSubScopeId(), waiting.getScopeDefinitionId(), ScopeTypes.CMMN));
-        if (!taken) {
+        PlanItemInstanceEntity item =
+                cmmnEngineConfiguration.getPlanItemInstanceEntityManager().findById(waiting.getSubScopeId());
+        boolean receives = item != null
+                && (PlanItemInstanceState.ACTIVE.equals(item.getState())
+                        || (PlanItemInstanceState.AVAILABLE.equals(item.getState())
+                                && item.getPlanItemDefinition() instanceof EventListener));
+        if (!receives) {
             throw new LostRaceException("Plan item instance " + waiting.getSubScopeId() + " of case instance "
                     + waiting.getScopeId() + " is not in a state to receive event " + waiting.getEventType());
         }
+        cmmnEngineConfiguration
+                .getCmmnRuntimeService()
+                .createPlanItemInstanceTransitionBuilder(waiting.getSubScopeId())
+                .transientVariable(EventConstants.EVENT_INSTANCE, event)
+                .trigger();
     }
 
     void start(EventSubscription start, EventInstance event, @Nullable CorrelationKey unique) {
-        startCaseInstance(cmmnEngineConfiguration.getCmmnRuntimeService(), start, event, unique);
+        CaseInstanceBuilder instance = cmmnEngineConfiguration
+                .getCmmnRuntimeService()
+                .createCaseInstanceBuilder()
+                .caseDefinitionId(start.getScopeDefinitionId())
+                .transientVariable(EventConstants.EVENT_INSTANCE, event);
+        Receivers.ofTenant(event.getTenantId(), instance::overrideCaseDefinitionTenantId);
+        if (unique != null) {
+            instance.referenceId(unique.getValue()).referenceType(ReferenceTypes.EVENT_CASE);
+        }
+        if (cmmnEngineConfiguration.isEventRegistryStartCaseInstanceAsync()) {
+            instance.startAsync();
+        } else {
+            instance.start();
+        }
     }
 
     @Override

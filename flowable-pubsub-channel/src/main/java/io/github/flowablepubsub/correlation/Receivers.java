@@ -1,25 +1,29 @@
 package io.github.flowablepubsub.correlation;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.support.BpmnElements;
+import io.github.flowablepubsub.version.TenantFallback;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.flowable.bpmn.constants.BpmnXMLConstants;
-import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
+import org.flowable.common.engine.api.FlowableIllegalStateException;
+import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -34,6 +38,7 @@ import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.runtime.ActivityInstance;
+import org.flowable.engine.runtime.ProcessInstanceBuilder;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.constant.EventConstants;
@@ -106,9 +111,21 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 .toList();
     }
 
+    /** Returns a key for each subset of the parameters. Flowable before 7.1 combines only adjacent ones. */
+    @Override
+    protected Collection<CorrelationKey> generateCorrelationKeys(Collection<EventPayloadInstance> parameters) {
+        return Sets.powerSet(new LinkedHashSet<>(parameters)).stream()
+                .filter(subset -> !subset.isEmpty())
+                .map(this::keyOf)
+                .toList();
+    }
+
     /** Returns the correlation key over all of the event's parameters. At least one must have a value. */
     CorrelationKey wholeKey(EventInstance event) {
-        return getCorrelationKeyWithAllParameters(correlationKeys(event), event);
+        return correlationKeys(event).stream()
+                .max(Comparator.comparingInt(key -> key.getParameterInstances().size()))
+                .orElseThrow(() -> new FlowableIllegalStateException(
+                        "Event " + event.getEventKey() + " has no correlation parameter, which a unique start needs"));
     }
 
     /** Returns the correlation key over exactly these parameters. */
@@ -131,7 +148,10 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     @SuppressWarnings("unchecked") // the statement's result map is that of event subscriptions
     protected List<EventSubscription> findEventSubscriptions(
             String scopeType, EventInstance event, Collection<CorrelationKey> keys) {
-        if (keys.isEmpty() || !Strings.isNullOrEmpty(event.getTenantId())) {
+        if (!Strings.isNullOrEmpty(event.getTenantId())) {
+            return TenantFallback.withoutOverriddenStarts(
+                    super.findEventSubscriptions(scopeType, event, keys), this::definitionKey);
+        } else if (keys.isEmpty()) {
             return super.findEventSubscriptions(scopeType, event, keys);
         }
         List<String> configurations =
@@ -277,8 +297,22 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     void start(EventSubscription start, EventInstance event, @Nullable CorrelationKey reference) {
         if (isCase(start)) {
             cases().start(start, event, reference);
+            return;
+        }
+        ProcessInstanceBuilder instance = processEngineConfiguration
+                .getRuntimeService()
+                .createProcessInstanceBuilder()
+                .processDefinitionId(start.getProcessDefinitionId())
+                .startEventId(Strings.emptyToNull(start.getActivityId()))
+                .transientVariable(EventConstants.EVENT_INSTANCE, event);
+        ofTenant(event.getTenantId(), instance::overrideProcessDefinitionTenantId);
+        if (reference != null) {
+            instance.referenceId(reference.getValue()).referenceType(ReferenceTypes.EVENT_PROCESS);
+        }
+        if (processEngineConfiguration.isEventRegistryStartProcessInstanceAsync()) {
+            instance.startAsync();
         } else {
-            startProcessInstance(processEngineConfiguration.getRuntimeService(), start, event, reference);
+            instance.start();
         }
     }
 
@@ -345,17 +379,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
     }
 
-    static @Nullable String eventType(FlowElement element) {
-        List<ExtensionElement> types = element.getExtensionElements().get(BpmnXMLConstants.ELEMENT_EVENT_TYPE);
-        return types == null || types.isEmpty() ? null : types.get(0).getElementText();
-    }
-
     /** The events that start a process of this definition. */
     static List<String> startEvents(String processDefinitionId) {
         return ProcessDefinitionUtil.getProcess(processDefinitionId)
                 .findFlowElementsOfType(StartEvent.class, false)
                 .stream()
-                .map(Receivers::eventType)
+                .map(BpmnElements::eventType)
                 .filter(Objects::nonNull)
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.support.BpmnElements;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -166,6 +167,6 @@ final class UniqueStarts {
             return !task.isTriggerable() ? null : answer == null || answer.isEmpty() ? task.getEventType() : answer;
         }
         boolean startsProcess = element instanceof StartEvent && element.getSubProcess() == null;
-        return startsProcess ? null : Receivers.eventType(element);
+        return startsProcess ? null : BpmnElements.eventType(element);
     }
 }
