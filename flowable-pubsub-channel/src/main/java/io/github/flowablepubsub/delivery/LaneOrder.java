@@ -62,6 +62,19 @@ public final class LaneOrder {
      */
     @Nullable
     InboxRow candidate() {
+        release();
+        return inbox.oldestOpen(lane);
+    }
+
+    /**
+     * Opens the rows that an operator's change has freed, in its transaction, so that the next sweep of any node finds
+     * them. The operator's node may have no relay. Needs no lock, because the relay holds a row back again if it must.
+     */
+    public static void release(InboxSession session, Lane lane, RegisteredChannel channel) {
+        new LaneOrder(session, lane, channel).release();
+    }
+
+    private void release() {
         if (holdsBackAcrossEvents(channel)) {
             List<Position> waiting = oldestWaitingOfEachEvent();
             findBarriers(waiting);
@@ -71,7 +84,6 @@ public final class LaneOrder {
                 }
             }
         }
-        return inbox.oldestOpen(lane);
     }
 
     /**
