@@ -75,7 +75,7 @@ public final class Decision {
             case AMBIGUOUS, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
             case PROCESS_FAILED -> processFailed(facts, policy.retry(), outcome.detail());
             case IN_WORK ->
-                facts.row().failures() == 0 // retry once: the crash may have another cause
+                facts.row().consecutiveFailures() == 0 // retry once: the crash may have another cause
                         ? retry(facts, policy.retry(), Reason.PROCESS_FAILED, facts.now(), outcome.detail())
                         : processFailed(facts, policy.retry(), outcome.detail());
             case INFRASTRUCTURE_FAILED ->
@@ -147,7 +147,7 @@ public final class Decision {
 
     private static RowChange retry(
             Facts facts, RetryPolicy retry, Reason reason, @Nullable OffsetDateTime since, String error) {
-        OffsetDateTime next = facts.now().plus(backOff(retry, facts.row().failures(), facts.jitter()));
+        OffsetDateTime next = facts.now().plus(backOff(retry, facts.row().consecutiveFailures(), facts.jitter()));
         return RowChange.open(reason, next, facts.expiresAt(), text(error)).failingSince(since);
     }
 

@@ -96,7 +96,8 @@ public final class DeliveryReporter {
         } else if (change.state() == MessageState.PARKED) {
             events.publish(new InboxEvent.Parked(message, Objects.requireNonNull(reason), null));
         } else if (reason != null && reason.isFailure()) {
-            events.publish(new InboxEvent.DeliveryFailed(message, reason, row.failures() + 1, change.nextAttempt()));
+            events.publish(new InboxEvent.DeliveryFailed(
+                    message, reason, row.consecutiveFailures() + 1, change.nextAttempt()));
         } else if (change.alarm()) {
             OffsetDateTime since = Objects.requireNonNull(change.waiting()).since();
             events.publish(new InboxEvent.Alarmed(message, Objects.requireNonNull(reason), since, change.expiresAt()));
@@ -143,7 +144,7 @@ public final class DeliveryReporter {
             if (reason == null && firstDelivery.allows(row.lane().channel())) {
                 log.info("First message delivered since the start, others are logged at DEBUG ({})", row.describe());
             } else if (log.isDebugEnabled()) {
-                log.debug("Message DONE {} ({})", reason, row.describe());
+                log.debug("Message {} ({})", reason == null ? "delivered" : "DONE " + reason, row.describe());
             }
             return;
         }
@@ -160,7 +161,7 @@ public final class DeliveryReporter {
                             + " docs/operations.md",
                     reason,
                     row.describe(),
-                    row.attempts() + 1,
+                    row.attemptNumber(),
                     detail,
                     job ? "move its dead-letter job" : "with PubSubInboxService");
         } else if (change.alarm()) {
@@ -171,7 +172,7 @@ public final class DeliveryReporter {
                     until,
                     reason,
                     row.describe(),
-                    row.attempts() + 1,
+                    row.attemptNumber(),
                     detail,
                     suspended ? "Activate the receiver" : "See why nothing waits for it; start or fix what should");
         } else if (reason != null && reason.isFailure()) {
@@ -179,7 +180,7 @@ public final class DeliveryReporter {
                     "Message not delivered, {} ({}, attempt {}), next attempt at {}: {}",
                     reason,
                     row.describe(),
-                    row.failures() + 1,
+                    row.consecutiveFailures() + 1,
                     change.nextAttempt(),
                     detail);
         } else if (change.state() == MessageState.WAITING

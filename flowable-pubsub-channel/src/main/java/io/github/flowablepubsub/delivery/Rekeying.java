@@ -44,7 +44,7 @@ public final class Rekeying {
     record Rejected(RowChange change) implements Result {}
 
     static boolean isDue(InboxRow row) {
-        boolean retriedOrKeyless = row.hasError() && (row.attempts() == 0 || row.correlationKey() == null);
+        boolean retriedOrKeyless = row.hasError() && (row.isNewOrReopened() || row.correlationKey() == null);
         return !row.cleared() && (row.eventKey() == null || retriedOrKeyless);
     }
 

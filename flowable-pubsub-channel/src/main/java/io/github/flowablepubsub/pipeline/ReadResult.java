@@ -24,8 +24,17 @@ public sealed interface ReadResult {
     /** The channel's filter dropped the message. */
     record Filtered() implements ReadResult {}
 
-    /** The message's event has no deployed definition yet. */
-    record UnknownEvent(String eventKey) implements ReadResult {}
+    /**
+     * The message's event has no deployed definition yet.
+     *
+     * @param tenantId the tenant that the channel has detected; empty if there is none
+     */
+    record UnknownEvent(String eventKey, String tenantId) implements ReadResult {
+        /** Creates the result for a message without a tenant. */
+        public UnknownEvent(String eventKey) {
+            this(eventKey, "");
+        }
+    }
 
     /**
      * The message's body or event key can't be read.

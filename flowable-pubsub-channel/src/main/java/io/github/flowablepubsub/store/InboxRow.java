@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * An open row, read for delivery under its lane's lock. The components are in the column order of
  * {@link InboxMapper#oldestOpen}. {@link InboxMessage} documents the columns that both have.
  *
+ * @param orderKey the key of the row's {@link Lane}, which the plugin derives from {@code policy.order}
+ * @param attempts the column {@code ATTEMPTS_}. It counts delivery attempts, but the first failure of a series restarts it, and an operator who reopens the row sets it to {@link #REOPENED}. Use {@link #isNewOrReopened}, {@link #attemptNumber} or {@link #consecutiveFailures}
+ * @param orderingKey Pub/Sub's ordering key, as the publisher set it; it is the order key only with {@code policy.order: orderingKey}
  * @param reason null also if the column holds a value that does not apply to an open row, such as one set by manual SQL
  * @param payload null, like {@code payloadBytes}, if the body exceeds {@link #SMALL_BODY}; see {@link #incoming}
  * @param hasError whether {@code LAST_ERROR_} is set: the row was attempted before, or stored without its keys
@@ -59,6 +62,9 @@ public record InboxRow(
     /** The largest body, in bytes, that is read together with its row. {@code InboxMapper.xml} repeats the number. */
     public static final int SMALL_BODY = 256 * 1024;
 
+    /** The value of {@code ATTEMPTS_} after a retry or an edit. The manual's SQL for a retry sets it too. */
+    static final int REOPENED = 0;
+
     /** Whether other rows wait in a row's lane, and whether one of them is an older message of the same event. */
     public enum OthersWaiting {
         NONE,
@@ -80,10 +86,28 @@ public record InboxRow(
     }
 
     /**
+     * Returns whether the row has had no delivery attempt since it was stored, or since an operator reopened it. Its time to live, its alert and its retries then start afresh, whatever the other columns still hold.
+     */
+    public boolean isNewOrReopened() {
+        return attempts == REOPENED;
+    }
+
+    /** Returns the number of the attempt that has read this row, starting at 1. */
+    public int attemptNumber() {
+        return attempts + 1;
+    }
+
+    /** Returns the value of {@code ATTEMPTS_} after this attempt. While attempts fail, it counts only those. */
+    int attemptsAfter(RowChange change) {
+        boolean failed = change.reason() != null && change.reason().isFailure();
+        return failed ? consecutiveFailures() + 1 : attemptNumber();
+    }
+
+    /**
      * Returns the number of consecutive failures. The backoff grows with these, not with attempts that found no
      * receiver.
      */
-    public int failures() {
+    public int consecutiveFailures() {
         boolean failing = reason == Reason.IN_WORK ? failedSince != null : reason != null && reason.isFailure();
         return failing ? attempts : 0;
     }
@@ -100,21 +124,21 @@ public record InboxRow(
 
     /** Returns the start of the message's time to live: its receipt, or the time when an operator reopened it. */
     public OffsetDateTime waitsFrom() {
-        return attempts > 0 || reason == Reason.HELD_BACK || nextAttempt == null ? receivedAt : nextAttempt;
+        return !isNewOrReopened() || reason == Reason.HELD_BACK || nextAttempt == null ? receivedAt : nextAttempt;
     }
 
     /**
      * Returns whether the row may have been waiting before, in which case it may have match keys and hold back others.
      */
     public boolean mayHaveWaited() {
-        return attempts > 0 || waitingSince != null || reason != null;
+        return !isNewOrReopened() || waitingSince != null || reason != null;
     }
 
     /**
      * Returns when the row began to wait and raised its alert; null if it has not waited, or an operator reopened it.
      */
     public @Nullable WaitTimes waiting() {
-        return attempts == 0 || waitingSince == null ? null : new WaitTimes(waitingSince, alarmedAt);
+        return isNewOrReopened() || waitingSince == null ? null : new WaitTimes(waitingSince, alarmedAt);
     }
 
     /**
@@ -122,7 +146,7 @@ public record InboxRow(
      * row.
      */
     public @Nullable OffsetDateTime failingSince() {
-        return attempts == 0 ? null : failedSince;
+        return isNewOrReopened() ? null : failedSince;
     }
 
     /** Returns the time until the row is due, by the database's clock; zero or negative if it is due. */
@@ -135,7 +159,7 @@ public record InboxRow(
      * operator reopened is not expired, so that it gets another delivery attempt.
      */
     public boolean expired() {
-        return attempts > 0
+        return !isNewOrReopened()
                 && (reason == Reason.NO_MATCH || reason == Reason.NO_EVENT_DEFINITION)
                 && expiresAt != null
                 && !expiresAt.isAfter(now);

@@ -113,8 +113,7 @@ public final class InboxSession {
      * @return false if the row has changed since it was read; the caller must roll back
      */
     public boolean change(InboxRow row, RowChange change) {
-        boolean failed = change.reason() != null && change.reason().isFailure();
-        int attempts = 1 + (failed ? row.failures() : row.attempts()); // the first failure restarts the attempt count
+        int attempts = row.attemptsAfter(change);
         return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
     }
 
@@ -126,7 +125,7 @@ public final class InboxSession {
      * @return false if the row has changed since it was read; nothing is written then
      */
     public boolean change(InboxMessage row, RowChange change, @Nullable String by) {
-        int attempts = change.state() == MessageState.OPEN ? 0 : row.attempts();
+        int attempts = change.state() == MessageState.OPEN ? InboxRow.REOPENED : row.attempts();
         String holdsBack = row.heldBack() ? null : row.eventKey();
         return change(row.seen(), row.lane(), holdsBack, true, attempts, change, by);
     }

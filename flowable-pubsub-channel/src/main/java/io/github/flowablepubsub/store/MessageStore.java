@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -387,27 +386,6 @@ public final class MessageStore {
     public Map<MessageState, Long> backlog(ChannelId channel, int limit) {
         return transactions.call(session -> session.operators().countUnfinished(List.of(channel), limit)).stream()
                 .collect(Collectors.toMap(OperatorMapper.Count::state, OperatorMapper.Count::rows));
-    }
-
-    /**
-     * Checks that the database accepts writes, and throws if not. A read would also succeed on a read-only database.
-     */
-    public void probe() {
-        Lane probe = new Lane(ChannelId.UNIQUE_STARTS, "probe " + UUID.randomUUID());
-        transactions.call(session -> {
-            session.inbox().createLanes(List.of(probe));
-            return session.cleanup().removeLanes(probe.channel(), List.of(probe.orderKey()));
-        });
-    }
-
-    /** Returns whether the database is unavailable for writes. Never throws. */
-    public boolean isAway() {
-        try {
-            probe();
-            return false;
-        } catch (RuntimeException e) {
-            return true;
-        }
     }
 
     /**
