@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.version;
 
 import io.github.flowablepubsub.Internal;
+import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;
 
 /** Limits how many jobs of one type run at a time. A job gets its permit before it takes a connection. */
@@ -12,6 +13,12 @@ public interface JobPermits {
 
     /** Returns a permit. */
     void release();
+
+    /**
+     * Is called after a job has not run because locking its process instance failed, other than by another job's lock.
+     * No exception handler sees that failure.
+     */
+    default void lockFailed(JobInfo job) {}
 
     /** Limits the executor's jobs with this handler type. Does nothing before Flowable 7.2, which has no hook for it. */
     static void install(AbstractAsyncExecutor executor, String handlerType, JobPermits permits) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.version;
 
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;
@@ -31,14 +32,19 @@ final class LimitingObservations implements JobExecutionObservationProvider {
         JobExecutionObservation observation = observations.create(job);
         // A full executor may run a job on the thread that created it, which may hold a permit already.
         boolean nested = Context.getCommandContext() != null;
-        return handlerType.equals(job.getJobHandlerType()) && !nested ? new Limited(observation) : observation;
+        return handlerType.equals(job.getJobHandlerType()) && !nested ? new Limited(observation, job) : observation;
     }
 
     private final class Limited implements JobExecutionObservation {
         private final JobExecutionObservation observation;
+        private final JobInfo job;
         private boolean acquired;
 
-        Limited(JobExecutionObservation observation) {
+        /** Flowable reports no lock error if releasing the job fails too, so assume one until it is ruled out. */
+        private boolean lockFailed;
+
+        Limited(JobExecutionObservation observation, JobInfo job) {
+            this.job = job;
             this.observation = observation;
         }
 
@@ -59,21 +65,27 @@ final class LimitingObservations implements JobExecutionObservationProvider {
             if (acquired) {
                 permits.release();
             }
+            if (lockFailed) {
+                permits.lockFailed(job);
+            }
             observation.stop();
         }
 
         @Override
         public Scope lockScope() {
+            lockFailed = true;
             return observation.lockScope();
         }
 
         @Override
         public void lockError(Throwable failure) {
+            lockFailed = !(failure instanceof FlowableOptimisticLockingException);
             observation.lockError(failure);
         }
 
         @Override
         public Scope executionScope() {
+            lockFailed = false;
             return observation.executionScope();
         }
 
