@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
 import io.github.flowablepubsub.deployments.DeploymentSignal;
 import io.github.flowablepubsub.events.EngineListeners;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.Engine;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.api.delegate.event.FlowableEventDispatcher;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
@@ -288,6 +290,10 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                     new SubscriptionListener(runtime.wakeUps(), variable -> channels.correlationVariables()
                             .contains(variable)),
                     SubscriptionListener.types());
+            dispatcher.addEventListener(
+                    new NullKeys(event -> channels.all().stream()
+                            .anyMatch(channel -> channel.config().mayBring(event))),
+                    FlowableEngineEventType.ENTITY_CREATED);
         }
     }
 }
