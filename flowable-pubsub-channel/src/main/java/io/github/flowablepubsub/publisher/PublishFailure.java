@@ -25,10 +25,19 @@ record PublishFailure(Status status, Throwable cause) {
     private static final Set<Class<? extends IOException>> NETWORK_ERRORS =
             Set.of(SocketException.class, SocketTimeoutException.class, UnknownHostException.class);
 
-    /** Returns whether the failure may pass by itself, as that of a token request does when the network returns. */
+    /** Returns whether the failure may pass by itself. */
     boolean isTransient() {
         return TRANSIENT.contains(status.getCode())
+                || lacksToken()
                 || NETWORK_ERRORS.stream().anyMatch(error -> Causes.include(cause, error));
+    }
+
+    /**
+     * Returns whether this node could not get a token, as when GKE's metadata server fails for a moment. Only a status
+     * that gRPC has created locally has a cause; Pub/Sub's refusal of a token has none.
+     */
+    private boolean lacksToken() {
+        return status.getCode() == Status.Code.UNAUTHENTICATED && status.getCause() != null;
     }
 
     boolean isTimeout() {

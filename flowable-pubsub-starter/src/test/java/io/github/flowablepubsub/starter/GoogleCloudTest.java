@@ -99,6 +99,25 @@ class GoogleCloudTest {
     }
 
     @Test
+    void aFailureToGetATokenIsTransient() {
+        AtomicInteger requests = new AtomicInteger();
+        OAuth2Credentials credentials = OAuth2CredentialsWithRefresh.newBuilder()
+                .setRefreshHandler(() -> {
+                    if (requests.incrementAndGet() <= 2) {
+                        throw new IOException("Unexpected Error code 500 trying to get security access token");
+                    }
+                    return AccessToken.newBuilder().setTokenValue("late-token").build();
+                })
+                .build();
+        app.context().getBeanFactory().registerSingleton("flaky", FixedCredentialsProvider.create(credentials));
+        app.outbound("flaky", CloudApp.naming("flaky"));
+
+        app.send("flaky");
+
+        assertThat(google.tokens).containsEntry(TOPICS + "flaky", "late-token");
+    }
+
+    @Test
     void aCheckWithoutTheViewerRoleIsReported(CapturedOutput log) {
         app.inbound("blind", "");
         await().untilAsserted(
