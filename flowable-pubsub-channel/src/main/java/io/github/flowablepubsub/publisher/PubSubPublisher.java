@@ -12,6 +12,7 @@ import io.github.flowablepubsub.publisher.PublisherClients.Confirmed;
 import io.github.flowablepubsub.publisher.PublisherClients.Failed;
 import io.github.flowablepubsub.publisher.PublisherClients.Result;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Logs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,12 +83,13 @@ public final class PubSubPublisher {
                     "Publishing to " + destination.topic() + " was interrupted", e, channel.key(), retryFor);
         }
         if (result instanceof Confirmed confirmed) {
-            log.atLevel(publishing.allows(channel.key()) ? Level.INFO : Level.DEBUG)
-                    .log(
-                            "Event published to {} as message {}. Channel {} logs later ones at DEBUG",
-                            destination.topic(),
-                            confirmed.messageId(),
-                            channel.key());
+            Logs.at(
+                    publishing.allows(channel.key()) ? Level.INFO : Level.DEBUG,
+                    log,
+                    "Event published to {} as message {}. Channel {} logs later ones at DEBUG",
+                    destination.topic(),
+                    confirmed.messageId(),
+                    channel.key());
         } else if (result instanceof Failed failed) {
             PublishFailure failure = failed.failure();
             throw new PublishException(

@@ -36,11 +36,8 @@ public record SendEventJobHandler(JobHandler job) implements JobHandler {
                     entity.getProcessInstanceId());
             return;
         }
-        // Engines without Spring Boot each number their ids from 1, so add the start time to make the id unique.
-        context.addAttribute(
-                MessageKeys.EVENT_ID,
-                entity.getCorrelationId() + "-"
-                        + execution.getStartTime().toInstant().toEpochMilli());
+        FirstFailure.keepFor(entity.getId(), context);
+        context.addAttribute(MessageKeys.EVENT_ID, EventIds.of(entity, execution));
         context.addAttribute(SendReceipts.SENDER, execution);
         try {
             job.execute(entity, configuration, scope, context);

@@ -3,13 +3,15 @@ package io.github.flowablepubsub.publisher;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.version.JobPermits;
 import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
+import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;
+import org.flowable.job.service.impl.persistence.entity.JobEntity;
 
-/** Keeps send jobs within the plugin's share of the connection pool. */
-record SendJobLimit(NodeCapacity capacity) implements JobPermits {
+/** Keeps send jobs within the plugin's share of the connection pool, and releases those that could not start. */
+record SendJobLimit(NodeCapacity capacity, SendJobLocks locks) implements JobPermits {
 
-    static void install(AbstractAsyncExecutor executor, NodeCapacity capacity) {
-        JobPermits.install(executor, AsyncSendEventJobHandler.TYPE, new SendJobLimit(capacity));
+    static void install(AbstractAsyncExecutor executor, NodeCapacity capacity, SendJobLocks locks) {
+        JobPermits.install(executor, AsyncSendEventJobHandler.TYPE, new SendJobLimit(capacity, locks));
     }
 
     @Override
@@ -20,5 +22,12 @@ record SendJobLimit(NodeCapacity capacity) implements JobPermits {
     @Override
     public void release() {
         capacity.releaseSendConnection();
+    }
+
+    @Override
+    public void lockFailed(JobInfo job) {
+        if (job instanceof JobEntity attempt) {
+            locks.release(attempt);
+        }
     }
 }

@@ -2,12 +2,15 @@ package io.github.flowablepubsub.publisher;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Logs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
@@ -15,11 +18,11 @@ import org.flowable.common.engine.api.delegate.event.FlowableEvent;
 import org.flowable.common.engine.api.delegate.event.FlowableEventDispatcher;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.engine.delegate.event.impl.FlowableEventBuilder;
-import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.event.impl.FlowableJobEventBuilder;
-import org.flowable.job.service.impl.asyncexecutor.AsyncRunnableExecutionExceptionHandler;
 import org.flowable.job.service.impl.asyncexecutor.FailedJobCommandFactory;
 import org.flowable.job.service.impl.persistence.entity.AbstractRuntimeJobEntity;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
@@ -29,13 +32,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reschedules a send job after a transient failure, without using up its retries, until {@code publisher.giveUpAfter}
- * has passed. Other failures are left to Flowable.
+ * Reschedules a send job without using up its retries: after a transient publish failure until
+ * {@code publisher.giveUpAfter} has passed, and after a database failure without limit. Other failures are left to
+ * Flowable.
  *
  * <p>The time of the first failure is kept in the job's handler configuration, which Flowable's send job does not use
  * and which follows the job from table to table. Its creation time would not do, because each move resets that.
  */
-final class SendJobRetries implements AsyncRunnableExecutionExceptionHandler, FailedJobCommandFactory {
+final class SendJobRetries implements FailedJobCommandFactory {
     private static final Logger log = LoggerFactory.getLogger(SendJobRetries.class);
 
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
@@ -46,7 +50,28 @@ final class SendJobRetries implements AsyncRunnableExecutionExceptionHandler, Fa
      */
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(20);
 
-    private static final Pattern FAILING_SINCE = Pattern.compile("\\{\"failingSince\":(\\d{1,18})}");
+    /** The field with the time of the first publish failure, from which {@code giveUpAfter} counts. */
+    private static final String PUBLISH = "failingSince";
+
+    /** The field that takes its place while only the database has failed. It only sets the backoff. */
+    private static final String DATABASE = "databaseFailingSince";
+
+    private static final Pattern FAILING_SINCE =
+            Pattern.compile("\\{\"(" + PUBLISH + "|" + DATABASE + ")\":(\\d{1,18})}");
+
+    private record Failing(String field, Instant since) {
+
+        static @Nullable Failing of(JobEntity job) {
+            Matcher matcher = FAILING_SINCE.matcher(String.valueOf(job.getJobHandlerConfiguration()));
+            return matcher.matches()
+                    ? new Failing(matcher.group(1), Instant.ofEpochMilli(Long.parseLong(matcher.group(2))))
+                    : null;
+        }
+
+        String json() {
+            return "{\"" + field + "\":" + since.toEpochMilli() + "}";
+        }
+    }
 
     private final JobServiceConfiguration jobs;
     private final FailedJobCommandFactory flowable;
@@ -57,22 +82,27 @@ final class SendJobRetries implements AsyncRunnableExecutionExceptionHandler, Fa
         this.flowable = flowable;
     }
 
-    /**
-     * Handles a failure on the async executor. Flowable's own handler would log a stack trace for each attempt, and
-     * take two connections at once, which deadlocks the pool when many sends fail together.
-     */
-    @Override
-    public boolean handleException(JobServiceConfiguration configuration, JobInfo failed, Throwable exception) {
-        if (retryable(exception) == null) {
+    /** Returns whether the database has failed, rather than the publish request or a step behind the send task. */
+    static boolean isOfDatabase(Throwable failure) {
+        return publishFailure(failure) == null
+                && (DatabaseFailures.kind(failure) != FailureKind.PROCESS
+                        || DatabaseFailures.breaksConnection(failure));
+    }
+
+    /** Reschedules a job in a new transaction. Returns false if the failure is left to Flowable. */
+    boolean retryLater(JobInfo failed, Throwable failure, boolean ofDatabase) {
+        if (!ofDatabase && retryable(failure) == null) {
             return false;
         }
         return jobs.getCommandExecutor().execute(context -> {
-            JobEntity job = sendJob(failed.getId());
-            if (job == null || !reschedule(job, exception)) {
+            JobEntity job = jobs.getJobService().findJobById(failed.getId());
+            if (job == null) {
+                return true; // it has ended, for example by a commit whose confirmation was lost
+            } else if (!isOurs(job) || !reschedule(job, failure, ofDatabase)) {
                 return false;
             }
             dispatch(FlowableJobEventBuilder.createEntityExceptionEvent(
-                    FlowableEngineEventType.JOB_EXECUTION_FAILURE, failed, exception));
+                    FlowableEngineEventType.JOB_EXECUTION_FAILURE, failed, failure));
             return true;
         });
     }
@@ -80,10 +110,11 @@ final class SendJobRetries implements AsyncRunnableExecutionExceptionHandler, Fa
     /** Handles the remaining failures, which include those of jobs that are executed through the management API. */
     @Override
     public Command<Object> getCommand(String jobId, Throwable exception) {
+        var unused = FirstFailure.take(jobId); // on this path, nobody else does
         return context -> {
-            JobEntity job = sendJob(jobId);
-            if (job != null) {
-                if (reschedule(job, exception)) {
+            JobEntity job = jobs.getJobService().findJobById(jobId);
+            if (job != null && isOurs(job)) {
+                if (reschedule(job, exception, isOfDatabase(exception))) {
                     return null;
                 }
                 // However an operator retries a dead-lettered job, its time starts again.
@@ -96,58 +127,77 @@ final class SendJobRetries implements AsyncRunnableExecutionExceptionHandler, Fa
         };
     }
 
-    /** Returns null if the job is gone, is of another type, or has a handler configuration from the application. */
-    private @Nullable JobEntity sendJob(String id) {
-        JobEntity job = jobs.getJobService().findJobById(id);
-        boolean isSend = job != null && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType());
-        return isSend && (job.getJobHandlerConfiguration() == null || failingSince(job) != null) ? job : null;
+    /** Returns false if the job is of another type, or has a handler configuration from the application. */
+    private static boolean isOurs(JobEntity job) {
+        return SendJobs.isSend(job) && (job.getJobHandlerConfiguration() == null || Failing.of(job) != null);
     }
 
-    private static @Nullable Instant failingSince(JobEntity job) {
-        Matcher matcher = FAILING_SINCE.matcher(String.valueOf(job.getJobHandlerConfiguration()));
-        return matcher.matches() ? Instant.ofEpochMilli(Long.parseLong(matcher.group(1))) : null;
+    private static @Nullable PublishException publishFailure(Throwable exception) {
+        return Iterables.getFirst(Iterables.filter(Causes.chain(exception), PublishException.class), null);
     }
 
     private static @Nullable PublishException retryable(Throwable exception) {
-        for (Throwable link : Causes.chain(exception)) {
-            if (link instanceof PublishException failure && !failure.retryFor().isZero()) {
-                return failure;
-            }
-        }
-        return null;
+        PublishException failure = publishFailure(exception);
+        return failure == null || failure.retryFor().isZero() ? null : failure;
     }
 
     /** Turns the job into a timer job. Returns false if the failure is not retried, or its time has passed. */
-    private boolean reschedule(JobEntity job, Throwable exception) {
+    private boolean reschedule(JobEntity job, Throwable exception, boolean ofDatabase) {
+        Instant now = jobs.getClock().getCurrentTime().toInstant();
+        Failing earlier = Failing.of(job);
+        if (ofDatabase) {
+            // Flowable starts a retry cycle at the first failure, which it recognises by the lack of an error.
+            boolean keepsError = job.getExceptionMessage() != null || !hasRetryCycle(job);
+            moveToTimer(
+                    job, earlier == null ? new Failing(DATABASE, now) : earlier, now, keepsError ? exception : null);
+            warn(DATABASE, job, "without limit, because the database failed", DatabaseFailures.summary(exception));
+            return true;
+        }
         PublishException failure = retryable(exception);
         if (failure == null) {
             return false;
         }
-        Instant now = jobs.getClock().getCurrentTime().toInstant();
-        Instant since = Objects.requireNonNullElse(failingSince(job), now);
-        Instant end = since.plus(failure.retryFor());
+        Failing failing = earlier != null && earlier.field().equals(PUBLISH) ? earlier : new Failing(PUBLISH, now);
+        Instant end = failing.since().plus(failure.retryFor());
         if (!now.isBefore(end)) {
             return false;
         }
+        moveToTimer(job, failing, now, exception);
+        warn(failure.channel(), job, "until " + end, String.valueOf(failure.getMessage()));
+        return true;
+    }
+
+    private static boolean hasRetryCycle(JobEntity job) {
+        ExecutionEntity execution =
+                CommandContextUtil.getExecutionEntityManager().findById(job.getExecutionId());
+        return execution != null && Sender.ofJobAt(execution) == Sender.JOB_WITH_RETRY_CYCLE;
+    }
+
+    private void moveToTimer(JobEntity job, Failing failing, Instant now, @Nullable Throwable error) {
         AbstractRuntimeJobEntity retry = jobs.getTimerJobService().moveJobToTimerJob(job);
         if (retry == null) {
-            return true; // its execution has ended meanwhile
+            return; // its execution has ended meanwhile
         }
         // Waiting for as long as the job has been failing doubles the backoff, and needs no counter.
-        Duration backoff = Comparators.min(Comparators.max(Duration.between(since, now), MIN_BACKOFF), MAX_BACKOFF);
-        retry.setDuedate(Date.from(now.plus(backoff)));
-        retry.setJobHandlerConfiguration("{\"failingSince\":" + since.toEpochMilli() + "}");
-        retry.setExceptionMessage(exception.getMessage());
-        retry.setExceptionStacktrace(Throwables.getStackTraceAsString(exception));
+        Duration failed = Duration.between(failing.since(), now);
+        retry.setDuedate(Date.from(now.plus(Comparators.min(Comparators.max(failed, MIN_BACKOFF), MAX_BACKOFF))));
+        retry.setJobHandlerConfiguration(failing.json());
+        if (error != null) {
+            retry.setExceptionMessage(error.getMessage());
+            retry.setExceptionStacktrace(Throwables.getStackTraceAsString(error));
+        }
         dispatch(FlowableEventBuilder.createEntityEvent(FlowableEngineEventType.ENTITY_UPDATED, retry));
-        log.atLevel(warnings.allows(failure.channel()) ? Level.WARN : Level.DEBUG)
-                .log(
-                        "Send failed, and is retried until {} (instance {}, job {}): {}",
-                        end,
-                        job.getProcessInstanceId(),
-                        job.getId(),
-                        failure.getMessage());
-        return true;
+    }
+
+    private void warn(String source, JobEntity job, String howLong, String error) {
+        Logs.at(
+                warnings.allows(source) ? Level.WARN : Level.DEBUG,
+                log,
+                "Send failed, and is retried {} (instance {}, job {}): {}",
+                howLong,
+                job.getProcessInstanceId(),
+                job.getId(),
+                error);
     }
 
     private void dispatch(FlowableEvent event) {

@@ -7,23 +7,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
+import org.flowable.job.api.JobInfo;
+import org.flowable.job.service.JobProcessor;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;
 import org.flowable.job.service.impl.asyncexecutor.AsyncRunnableExecutionExceptionHandler;
 import org.flowable.job.service.impl.asyncexecutor.DefaultAsyncRunnableExecutionExceptionHandler;
 
-/** Hooks the retries and the concurrency limit of send jobs into an engine's job service. */
+/** Hooks the event ids, retries, lock recovery and concurrency limit of send jobs into an engine's job service. */
 @Internal
 public final class SendJobs {
-
-    /** Flowable 7.1 has no job observations, and can't load {@link SendJobLimit}. */
-    private static final boolean HAS_OBSERVATIONS =
-            AbstractAsyncExecutor.class.getResource("JobExecutionObservation.class") != null;
 
     private SendJobs() {}
 
     public static void install(ProcessEngineConfigurationImpl engine, NodeCapacity capacity) {
         JobServiceConfiguration jobs = engine.getJobServiceConfiguration();
+        List<JobProcessor> processors = new ArrayList<>(Objects.requireNonNullElse(jobs.getJobProcessors(), List.of()));
+        processors.add(new EventIds(jobs));
+        jobs.setJobProcessors(processors);
+
+        SendJobLocks locks = new SendJobLocks(engine);
+        engine.addEngineLifecycleListener(locks);
+        engine.getEventDispatcher().addEventListener(new SendJobHandover(locks));
+
         SendJobRetries retries = new SendJobRetries(jobs, jobs.getFailedJobCommandFactory());
         jobs.setFailedJobCommandFactory(retries);
 
@@ -31,11 +38,17 @@ public final class SendJobs {
         List<AsyncRunnableExecutionExceptionHandler> handlers = new ArrayList<>(
                 Objects.requireNonNullElse(jobs.getAsyncRunnableExecutionExceptionHandlers(), List.of()));
         int standard = Iterables.indexOf(handlers, DefaultAsyncRunnableExecutionExceptionHandler.class::isInstance);
-        handlers.add(standard < 0 ? handlers.size() : standard, retries);
+        int position = standard < 0 ? handlers.size() : standard;
+        List<AsyncRunnableExecutionExceptionHandler> later = List.copyOf(handlers.subList(position, handlers.size()));
+        handlers.add(position, new SendJobFailures(retries, later, locks));
         jobs.setAsyncRunnableExecutionExceptionHandlers(handlers);
 
-        if (HAS_OBSERVATIONS && engine.getAsyncExecutor() instanceof AbstractAsyncExecutor executor) {
-            SendJobLimit.install(executor, capacity);
+        if (engine.getAsyncExecutor() instanceof AbstractAsyncExecutor executor) {
+            SendJobLimit.install(executor, capacity, locks);
         }
+    }
+
+    static boolean isSend(JobInfo job) {
+        return AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType());
     }
 }

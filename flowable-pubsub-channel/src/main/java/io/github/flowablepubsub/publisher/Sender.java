@@ -19,6 +19,10 @@ enum Sender {
         if (command == null || !(command.getAttribute(SendReceipts.SENDER) instanceof ExecutionEntity execution)) {
             return CALLER;
         }
+        return ofJobAt(execution);
+    }
+
+    static Sender ofJobAt(ExecutionEntity execution) {
         boolean hasCycle = execution.getCurrentFlowElement() instanceof ServiceTask task
                 && task.getFailedJobRetryTimeCycleValue() != null;
         return hasCycle ? JOB_WITH_RETRY_CYCLE : JOB;

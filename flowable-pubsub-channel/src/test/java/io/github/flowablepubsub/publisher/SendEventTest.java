@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.eventregistry.api.OutboundEvent;
 import org.flowable.job.api.Job;
 import org.junit.jupiter.api.AfterAll;
@@ -343,5 +344,51 @@ class SendEventTest {
         LAB.inbox.messageInState(reply, "DONE");
         assertThat(LAB.server.published(name)).hasSize(1);
         assertThat(LAB.tasks(instance)).isOne();
+    }
+
+    /** Flowable stores times without a zone, so a node in another zone reads them shifted. */
+    @Test
+    void theIdIsTheSameOnANodeInAnotherTimeZone_andOnAnEarlierRelease() {
+        Job failed = failToSend("zone");
+        String earlier = idOfEarlierReleases(failed);
+        LAB.inbox.sql("update ACT_RU_EXECUTION set START_TIME_ = dateadd(hour, 5, START_TIME_) where ID_ = '"
+                + failed.getExecutionId() + "'");
+
+        assertThat(idOnRetry("zone", failed)).isEqualTo(earlier);
+    }
+
+    @Test
+    void aJobOfAnEarlierReleaseKeepsItsId() {
+        String job = failToSend("pending").getId();
+        LAB.inbox.sql("update ACT_RU_TIMER_JOB set CORRELATION_ID_ = '2507' where ID_ = '" + job + "'");
+        Job failed = failedJob("pending");
+        String earlier = idOfEarlierReleases(failed);
+
+        assertThat(idOnRetry("pending", failed)).isEqualTo(earlier).startsWith("2507-");
+    }
+
+    private static Job failToSend(String name) {
+        LAB.node.deployEvents(Map.of(name + ".channel", outbound(name, ""), name + ".event", event(name)));
+        LAB.node.deployProcess(chain(name, sendEvent("send", name, name, "", "")));
+        start(name, name);
+        return failedJob(name);
+    }
+
+    private static String idOfEarlierReleases(Job job) {
+        ExecutionEntity execution = (ExecutionEntity) LAB.node
+                .engine
+                .getRuntimeService()
+                .createExecutionQuery()
+                .executionId(job.getExecutionId())
+                .singleResult();
+        return job.getCorrelationId() + "-"
+                + execution.getStartTime().toInstant().toEpochMilli();
+    }
+
+    private static String idOnRetry(String topic, Job failed) {
+        LAB.server.createTopic(topic);
+        retry(failed);
+        eventually("sent", () -> !LAB.server.published(topic).isEmpty());
+        return LAB.server.published(topic).get(0).getAttributesOrThrow("flowable-event-id");
     }
 }

@@ -1,0 +1,159 @@
+package io.github.flowablepubsub.publisher;
+
+import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.flowable.common.engine.api.Engine;
+import org.flowable.common.engine.api.engine.EngineLifecycleListener;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.runtime.ProcessInstance;
+import org.flowable.job.service.JobServiceConfiguration;
+import org.flowable.job.service.impl.persistence.entity.JobEntity;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Releases the locks of send jobs that this node holds but does not run. Flowable tries that at most once, so a database
+ * outage would leave the job and its process instance locked until the lock expires, by default for an hour. Thread
+ * safe.
+ */
+final class SendJobLocks implements EngineLifecycleListener {
+    private static final Logger log = LoggerFactory.getLogger(SendJobLocks.class);
+
+    /** Leaves Flowable the time to release the locks itself. */
+    private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration MAX_DELAY = Duration.ofSeconds(20);
+
+    private final ProcessEngineConfigurationImpl engine;
+    private final JobServiceConfiguration jobs;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Threads.named("pubsub-send-locks"), new ThreadPoolExecutor.DiscardPolicy());
+
+    SendJobLocks(ProcessEngineConfigurationImpl engine) {
+        this.engine = engine;
+        this.jobs = engine.getJobServiceConfiguration();
+        thread.setRemoveOnCancelPolicy(true);
+        thread.setKeepAliveTime(FIRST_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    /** Releases whatever locks an attempt that has ended may have left on its job and process instance. */
+    void release(JobEntity attempt) {
+        var unused = untilDone(attempt, () -> {
+            releaseJob(attempt);
+            releaseInstance(attempt);
+            return true;
+        });
+    }
+
+    /**
+     * Releases the process instance of an attempt whose job was rescheduled. Does nothing if its lock could not be told
+     * from that of a later job.
+     */
+    void releaseInstanceOf(JobEntity attempt) {
+        if (attempt.getLockExpirationTime() != null) {
+            var unused = untilDone(attempt, () -> {
+                releaseInstance(attempt);
+                return true;
+            });
+        }
+    }
+
+    /**
+     * Releases a new job that is committed, but not handed to the executor.
+     *
+     * @param isPending whether the job's transaction may still commit
+     * @return the first check, which the caller may cancel after the handover
+     */
+    Future<?> releaseNew(JobEntity job, BooleanSupplier isHandedOver, BooleanSupplier isPending) {
+        return untilDone(job, () -> {
+            boolean pending = isPending.getAsBoolean(); // before the query, which then sees the commit
+            boolean committed = jobs.getJobService().findJobById(job.getId()) != null;
+            if (isHandedOver.getAsBoolean()) {
+                return true;
+            } else if (committed) {
+                releaseJob(job);
+            }
+            return committed || !pending;
+        });
+    }
+
+    private void releaseJob(JobEntity seen) {
+        JobEntity job = jobs.getJobService().findJobById(seen.getId());
+        if (job != null && isLockOf(seen, job.getLockOwner(), job.getLockExpirationTime())) {
+            jobs.getJobManager().unacquire(job);
+            log.info(
+                    "Send job {} of instance {} was left locked by a failure, and is released for the next acquisition",
+                    job.getId(),
+                    job.getProcessInstanceId());
+        }
+    }
+
+    private void releaseInstance(JobEntity seen) {
+        // Unlike a lookup by id, this query reads the lock's columns.
+        ProcessInstance found = engine.getRuntimeService()
+                .createProcessInstanceQuery()
+                .processInstanceId(seen.getProcessInstanceId())
+                .singleResult();
+        if (found instanceof ExecutionEntity instance
+                && isLockOf(seen, instance.getLockOwner(), instance.getLockTime())) {
+            engine.getExecutionEntityManager().clearProcessInstanceLockTime(instance.getId());
+        }
+    }
+
+    /** A job that was acquired under Flowable's global lock does not know when its own lock ends. */
+    private boolean isLockOf(JobEntity seen, @Nullable String owner, @Nullable Date end) {
+        Date expected = seen.getLockExpirationTime();
+        return end != null
+                && jobs.getAsyncExecutor().getLockOwner().equals(owner)
+                && (expected == null || expected.toInstant().equals(end.toInstant()));
+    }
+
+    /** Runs the work in a transaction, with exponential backoff, until it returns true or the lock has expired. */
+    private Future<?> untilDone(JobEntity job, BooleanSupplier work) {
+        Instant expiry = now().plusMillis(jobs.getAsyncExecutor().getAsyncJobLockTimeInMillis());
+        return schedule(job.getId(), work, FIRST_DELAY, expiry);
+    }
+
+    private Future<?> schedule(String job, BooleanSupplier work, Duration delay, Instant expiry) {
+        Runnable attempt = () -> {
+            if (!isDone(job, work) && now().isBefore(expiry)) {
+                var unused = schedule(job, work, Comparators.min(delay.multipliedBy(2), MAX_DELAY), expiry);
+            }
+        };
+        return thread.schedule(Threads.surviving(attempt), delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private boolean isDone(String job, BooleanSupplier work) {
+        try {
+            return jobs.getCommandExecutor().execute(context -> work.getAsBoolean());
+        } catch (RuntimeException e) {
+            log.debug("Can't release the locks of send job {} now: {}", job, DatabaseFailures.summary(e));
+            return false;
+        }
+    }
+
+    private Instant now() {
+        return jobs.getClock().getCurrentTime().toInstant();
+    }
+
+    @Override
+    public void onEngineBuilt(Engine built) {}
+
+    /** The executor releases this node's remaining locks when it shuts down. */
+    @Override
+    public void onEngineClosed(Engine closed) {
+        thread.shutdownNow();
+    }
+}
