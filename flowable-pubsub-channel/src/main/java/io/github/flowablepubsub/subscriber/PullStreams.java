@@ -37,7 +37,13 @@ final class PullStreams implements ClientInterceptor {
      * How long streams may be unserved before that is reported. The client library waits up to 10 seconds before it
      * reopens a stream.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration REPORT_AFTER = Duration.ofSeconds(20);
+
+    /**
+     * How long the server may take to end a half-closed stream before it is cancelled. Pub/Sub's API does not promise
+     * that it ever does.
+     */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Set<Status.Code> REFUSALS = Set.of(
             Status.Code.NOT_FOUND,
@@ -70,7 +76,8 @@ final class PullStreams implements ClientInterceptor {
     }
 
     /**
-     * Probes the connection if it is silent. Returns an error text if an earlier probe found it dead, otherwise null.
+     * Cancels half-closed streams that the server has not ended, and probes the connection if it is silent. Returns an
+     * error text if an earlier probe found it dead, otherwise null.
      */
     @Nullable
     String probe() {
@@ -78,6 +85,7 @@ final class PullStreams implements ClientInterceptor {
             return "no answer from " + endpoint + " within " + DurationText.of(ConnectionProbe.TIMEOUT)
                     + ", so the connection is rebuilt; check the network and any proxy in between";
         }
+        open.forEach(Stream::cancelIfNotEnded);
         open.forEach(Stream::probeIfSilent);
         return null;
     }
@@ -102,7 +110,7 @@ final class PullStreams implements ClientInterceptor {
     String trouble() {
         Status end = lastEnd;
         boolean refused = end != null && REFUSALS.contains(end.getCode());
-        if (!refused && lastServed.plus(PATIENCE).isAfter(Instant.now())) {
+        if (!refused && lastServed.plus(REPORT_AFTER).isAfter(Instant.now())) {
             return null;
         }
         if (end == null) {
@@ -141,7 +149,8 @@ final class PullStreams implements ClientInterceptor {
 
     /**
      * Half-closes the open streams, so that Pub/Sub ends them. Unlike a cancellation, this loses no message that is in
-     * transit. The client library opens new streams at once, unless they are refused.
+     * transit. {@link #probe} cancels those that stay open. The client library opens new streams at once, unless they
+     * are refused.
      */
     void finish() {
         open.forEach(Stream::finish);
@@ -158,6 +167,7 @@ final class PullStreams implements ClientInterceptor {
         private volatile boolean answered;
         private boolean requested;
         private boolean closing;
+        private @Nullable Instant halfClosed;
         private final Instant opened = Instant.now();
 
         /** The client library pings a stream when it opens it. */
@@ -182,7 +192,14 @@ final class PullStreams implements ClientInterceptor {
         public synchronized void halfClose() {
             if (!closing) {
                 closing = true;
+                halfClosed = Instant.now();
                 super.halfClose();
+            }
+        }
+
+        synchronized void cancelIfNotEnded() {
+            if (halfClosed != null && halfClosed.plus(CLOSE_TIMEOUT).isBefore(Instant.now())) {
+                cancel("the server has not ended the half-closed stream", null);
             }
         }
 

@@ -124,4 +124,42 @@ class FlowControlTest {
             assertThat(lab.database.rows("WAITING")).isEqualTo(11);
         }
     }
+
+    @Test
+    @Tag("extended")
+    void aStreamWithAnOutdatedLimitIsReplacedEvenIfPubSubKeepsItOpen() {
+        try (BillingLab lab = new BillingLab(settings -> settings.setMaxMessageMemory(OF_A_256_MB_HEAP))) {
+            lab.channel("orders", DIRECT);
+            lab.server.keepHalfClosedStreams("orders-sub", true);
+            long streams = lab.stats("orders").streamsOpened();
+
+            lab.channel("other", DIRECT); // takes half of the memory
+
+            soon().until(() -> lab.stats("orders").streamsOpened() > streams
+                    && lab.stats("orders").openStreams() == 1);
+            lab.payOrders("orders", "order", 3, 0);
+            soon().until(() -> lab.done("orders") == 3);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void streamsThatPubSubKeepsClosingCostNoDeliveryAttempt() {
+        try (BillingLab lab = new BillingLab()) {
+            lab.channel("orders", DIRECT, "{'maxOutstandingMessages': 10}");
+            BillingLab.Gate service = lab.block("order");
+            lab.payOrders("orders", "order", 10, 0);
+            service.awaitArrivals(1);
+            long streams = lab.stats("orders").streamsOpened();
+
+            lab.server.closeStreamsAfter("orders-sub", Duration.ofMillis(200));
+            lab.server.failStreams("orders-sub", Status.UNAVAILABLE);
+            lab.server.heal("orders-sub");
+            soon().until(() -> lab.stats("orders").streamsOpened() >= streams + 3);
+            service.open();
+
+            soon().until(() -> lab.done("orders") == 10 && lab.stats("orders").unacked() == 0);
+            assertThat(lab.stats("orders").deliveries()).isEqualTo(10);
+        }
+    }
 }

@@ -33,6 +33,8 @@ final class LiveSubscription {
     private @Nullable Status outage;
     private boolean losingAcks;
     private boolean draining;
+    private volatile boolean keepingHalfClosed;
+    private volatile Duration streamLifetime = Duration.ZERO;
 
     LiveSubscription(Subscription config, DeadLetterTopics deadLetterTopics) {
         this.config = config;
@@ -179,6 +181,8 @@ final class LiveSubscription {
         change(() -> {
             draining = true;
             losingAcks = false;
+            keepingHalfClosed = false;
+            streamLifetime = Duration.ZERO;
             outage = null;
             return false;
         });
@@ -212,6 +216,27 @@ final class LiveSubscription {
             losingAcks = lose;
             return false;
         });
+    }
+
+    void keepHalfClosedStreams(boolean keep) {
+        keepingHalfClosed = keep;
+    }
+
+    boolean keepsHalfClosedStreams() {
+        return keepingHalfClosed;
+    }
+
+    void closeStreamsAfter(Duration lifetime) {
+        if (lifetime.isNegative()) {
+            throw new IllegalArgumentException(
+                    "A stream's lifetime must be positive, or zero for no limit: " + lifetime);
+        }
+        streamLifetime = lifetime;
+    }
+
+    /** Returns how long a stream that opens now may live; zero for no limit. */
+    Duration streamLifetime() {
+        return streamLifetime;
     }
 
     void delete() {

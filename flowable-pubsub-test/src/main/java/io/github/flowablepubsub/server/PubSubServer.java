@@ -303,6 +303,25 @@ public final class PubSubServer implements AutoCloseable {
         find(subscription).mute();
     }
 
+    /**
+     * Sets whether a subscription's streams stay open, and keep delivering, after the client has half-closed them. By
+     * default the server ends such a stream, but Pub/Sub's API does not promise that.
+     */
+    public void keepHalfClosedStreams(String subscription, boolean keep) {
+        find(subscription).keepHalfClosedStreams(keep);
+    }
+
+    /**
+     * Ends each stream that a subscription opens from now on with {@code UNAVAILABLE} after the given time, as Pub/Sub
+     * does with long-lived streams. Outstanding messages stay leased to the client, which may reconnect at once.
+     *
+     * @param lifetime zero for no limit, which is the default
+     * @throws IllegalArgumentException if the lifetime is negative
+     */
+    public void closeStreamsAfter(String subscription, Duration lifetime) {
+        find(subscription).closeStreamsAfter(lifetime);
+    }
+
     /** Ends the outage that {@link #failStreams} started for a subscription. Does nothing if there is none. */
     public void heal(String subscription) {
         find(subscription).heal();
@@ -350,7 +369,8 @@ public final class PubSubServer implements AutoCloseable {
     }
 
     /**
-     * Removes all messages, and ends the faults of {@link #failStreams}, {@link #failSchema} and {@link #loseAcks}.
+     * Removes all messages, and ends the faults of {@link #failStreams}, {@link #failSchema}, {@link #loseAcks},
+     * {@link #keepHalfClosedStreams} and {@link #closeStreamsAfter}.
      * Topics, schemas, subscriptions, their counters and open streams stay. Blocks for up to five seconds per
      * subscription while a connected client acks or nacks its outstanding messages.
      */

@@ -8,10 +8,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
     private static final long MAX_BATCH_BYTES = 1024 * 1024;
 
     private final Registry registry;
-    private final Executor executor;
+    private final Timers timers;
     private final ServerCallStreamObserver<StreamingPullResponse> responses;
     private final AtomicInteger wakeUps = new AtomicInteger();
     private final Queue<StreamingPullResponse> answersDue = new ConcurrentLinkedQueue<>();
@@ -38,9 +38,9 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
     private Lessee lessee = new Lessee("", 0, 0);
     private boolean keepAlive;
 
-    StreamingPullCall(Registry registry, Executor executor, ServerCallStreamObserver<StreamingPullResponse> responses) {
+    StreamingPullCall(Registry registry, Timers timers, ServerCallStreamObserver<StreamingPullResponse> responses) {
         this.registry = registry;
-        this.executor = executor;
+        this.timers = timers;
         this.responses = responses;
         responses.setOnReadyHandler(this::wake);
         responses.setOnCancelHandler(this::leave);
@@ -68,7 +68,10 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
 
     @Override
     public void onCompleted() {
-        terminate(Status.OK);
+        LiveSubscription open = subscription;
+        if (open == null || !open.keepsHalfClosedStreams()) {
+            terminate(Status.OK);
+        }
     }
 
     @Override
@@ -84,7 +87,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
     @Override
     public void wake() {
         if (wakeUps.getAndIncrement() == 0) {
-            executor.execute(this::send);
+            timers.execute(this::send);
         }
     }
 
@@ -107,6 +110,11 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
             // The call ended while it was connecting, so nothing else will disconnect it.
             leave();
             return;
+        }
+        Duration lifetime = found.streamLifetime();
+        if (!lifetime.isZero()) {
+            timers.after(
+                    lifetime, () -> terminate(Status.UNAVAILABLE.withDescription("The stream's lifetime has ended")));
         }
         // The first response tells the client how the subscription is set up.
         answersDue.add(HEARTBEAT);
@@ -154,7 +162,7 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
         }
         // Requeue instead of looping, so that other streams get their share of the threads.
         if (more || wakeUps.addAndGet(-seen) != 0) {
-            executor.execute(this::send);
+            timers.execute(this::send);
         }
     }
 
