@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,9 @@ final class Expiry {
     }
 
     /**
-     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was opened in time gets
-     * its attempt, however long the relay takes to reach it. So does one whose receiver came in time, but whose wake-up was lost or late.
+     * Returns whether the message expired while it was waiting, and so gets no further delivery attempt. One that was
+     * opened in time gets its attempt, however long the relay takes to reach it. So does one whose receiver or event
+     * definition came in time, but whose wake-up was lost or late.
      */
     boolean hasExpiredWaiting(Predicate<OffsetDateTime> hadReceiverAt) {
         if (!row.expired()) {
@@ -68,7 +70,25 @@ final class Expiry {
         }
         OffsetDateTime end = end();
         boolean openedInTime = end.isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
-        return !openedInTime && !(row.reason() == Reason.NO_MATCH && !row.cleared() && hadReceiverAt.test(end));
+        Predicate<OffsetDateTime> couldGoOnAt = row.reason() == Reason.NO_MATCH ? hadReceiverAt : this::wasDeployedAt;
+        return !openedInTime && (row.cleared() || !couldGoOnAt.test(end));
+    }
+
+    /**
+     * Returns whether the row's event was deployed by that time, in any tenant. The deployment time is from a node's
+     * clock, which is safe because it only grants one more delivery attempt.
+     */
+    private boolean wasDeployedAt(OffsetDateTime time) {
+        return row.eventKey() != null
+                && CommandContextUtil.getEventRepositoryService()
+                        .createDeploymentQuery()
+                        .eventDefinitionKey(row.eventKey())
+                        .orderByDeploymentTime()
+                        .asc()
+                        .listPage(0, 1)
+                        .stream()
+                        .anyMatch(
+                                first -> !first.getDeploymentTime().toInstant().isAfter(time.toInstant()));
     }
 
     /** Returns when the time to live ends. */

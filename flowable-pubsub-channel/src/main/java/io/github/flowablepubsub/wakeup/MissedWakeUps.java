@@ -39,7 +39,12 @@ public final class MissedWakeUps {
             Map.of(Reason.NO_MATCH, 0L, Reason.NO_EVENT_DEFINITION, 0L, Reason.SUSPENDED, 0L, Reason.HELD_BACK, 0L));
 
     private final BpmnMessageReceivers messages;
-    private @Nullable Instant lastDeployment;
+
+    /** The latest event deployment at the start of the last complete scan for {@code NO_EVENT_DEFINITION}. */
+    private @Nullable Instant scannedDeployment;
+
+    /** The latest event deployment at the start of the scan that is in progress. */
+    private @Nullable Instant deploymentInScan;
 
     public MissedWakeUps(InboxTransactions transactions, ChannelRegistry channels, Consumer<Lane> relay) {
         this.transactions = transactions;
@@ -54,15 +59,9 @@ public final class MissedWakeUps {
      * @param begin true to start new scans too; false to continue only those in progress
      */
     public void step(boolean begin) {
-        boolean defined = begin && hasNewDefinitions();
         walks.forEach((reason, after) -> {
-            if ((begin && (defined || reason != Reason.NO_EVENT_DEFINITION)) || after > 0) {
-                List<WaitingRow> rows = transactions.call(session -> nextPage(session.inbox(), reason, after));
-                if (reason == Reason.HELD_BACK) {
-                    release(rows);
-                } else {
-                    open(rows);
-                }
+            if (after > 0 || (begin && (reason != Reason.NO_EVENT_DEFINITION || hasNewDefinitions()))) {
+                walks.put(reason, scanPage(reason, after));
             }
         });
         if (begin) {
@@ -74,15 +73,30 @@ public final class MissedWakeUps {
     }
 
     /**
-     * Scans the next page of rows that wait for one reason, in id order, and returns those that may no longer need to
-     * wait.
+     * Scans the next page of rows that wait for one reason, in id order. Returns the id to continue after, or 0 if the
+     * scan is complete. A page that fails is scanned again.
      */
-    private List<WaitingRow> nextPage(InboxMapper inbox, Reason reason, long after) {
-        Long end = inbox.waitingPageEnd(reason, after, PAGE);
-        walks.put(reason, end == null ? 0 : end);
-        if (end == null) {
-            return List.of();
+    private long scanPage(Reason reason, long after) {
+        Page page = transactions.call(session -> {
+            Long end = session.inbox().waitingPageEnd(reason, after, PAGE);
+            return end == null ? new Page(0, List.of()) : new Page(end, mayGoOn(session.inbox(), reason, after, end));
+        });
+        if (reason == Reason.HELD_BACK) {
+            release(page.rows());
+        } else if (reason != Reason.NO_EVENT_DEFINITION) {
+            open(page.rows());
+        } else if (open(page.rows()) < page.rows().size()) {
+            deploymentInScan = scannedDeployment; // a row was locked, so another scan must follow
+        } else if (page.end() == 0) {
+            scannedDeployment = deploymentInScan;
         }
+        return page.end();
+    }
+
+    private record Page(long end, List<WaitingRow> rows) {}
+
+    /** Returns the rows of a page that may no longer need to wait. */
+    private static List<WaitingRow> mayGoOn(InboxMapper inbox, Reason reason, long after, long end) {
         return switch (reason) {
             case NO_MATCH -> inbox.missedWakeUps(after, end);
             case NO_EVENT_DEFINITION -> inbox.defined(after, end);
@@ -92,13 +106,12 @@ public final class MissedWakeUps {
     }
 
     /**
-     * Returns whether an event was deployed since the last call. Without this check, a message whose event exists only
-     * in another tenant would be reopened by every scan.
+     * Returns whether an event was deployed since the last complete scan began. Without this check, a message whose
+     * event exists only in another tenant would be reopened by every scan.
      */
     private boolean hasNewDefinitions() {
-        Instant before = lastDeployment;
-        lastDeployment = transactions.call(session -> session.engine().lastEventDeployment());
-        return !Objects.equals(before, lastDeployment);
+        deploymentInScan = transactions.call(session -> session.engine().lastEventDeployment());
+        return !Objects.equals(scannedDeployment, deploymentInScan);
     }
 
     /**
@@ -119,12 +132,15 @@ public final class MissedWakeUps {
         open(free);
     }
 
-    private void open(List<WaitingRow> rows) {
-        if (!rows.isEmpty()) {
-            List<Long> ids = rows.stream().map(WaitingRow::id).toList();
-            transactions.call(session -> session.inbox().openUnlocked(ids));
-            rows.forEach(row -> relay.accept(row.lane()));
+    /** Opens the rows that are not locked, and returns their number. */
+    private int open(List<WaitingRow> rows) {
+        if (rows.isEmpty()) {
+            return 0;
         }
+        List<Long> ids = rows.stream().map(WaitingRow::id).toList();
+        List<Long> opened = transactions.call(session -> session.inbox().openUnlocked(ids));
+        rows.forEach(row -> relay.accept(row.lane()));
+        return opened.size();
     }
 
     /**
