@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -70,6 +71,9 @@ public final class DeadLetterJobs {
     private static final int PAGE = 1000;
     private static final int MAX_PAGES = 20;
     private static final int MAX_USER = 255;
+
+    /** Stands in {@code FINISHED_BY_}, where null would mean a discard by policy and free the deduplication key. */
+    private static final String UNKNOWN_USER = "an unknown user";
 
     private final ProcessEngineConfigurationImpl engine;
     private final ChannelRegistry channels;
@@ -184,7 +188,9 @@ public final class DeadLetterJobs {
             Function<InboxEvent.Message, InboxEvent> event) {
         InboxSession session = InboxSession.of(context);
         InboxMessage row = session.operators().message(Long.parseLong(id));
-        if (row != null && row.state() == MessageState.PARKED && session.change(row, change.apply(row), by)) {
+        String finishedBy = by == null && action == OperatorAction.Kind.DISCARD ? UNKNOWN_USER : by;
+        if (row != null && row.state() == MessageState.PARKED && session.change(row, change.apply(row), finishedBy)) {
+            channels.find(row.channel()).ifPresent(channel -> LaneOrder.release(session, row.lane(), channel));
             session.actions()
                     .audit(ActionMapper.Subject.of(row, null), action.name(), by, null, "through its dead-letter job");
             AfterCommit.run(() -> {
@@ -237,8 +243,7 @@ public final class DeadLetterJobs {
                         row -> MessageRepair.discarded(row, row.error()),
                         by,
                         OperatorAction.Kind.DISCARD,
-                        "discarded by " + Texts.printable(by == null ? "an unknown user" : by)
-                                + ", who deleted its job",
+                        "discarded by " + Texts.printable(by == null ? UNKNOWN_USER : by) + ", who deleted its job",
                         row -> new InboxEvent.Discarded(row, null, by));
             }
         }

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.NotReceivingException;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
+import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ErrorText;
@@ -101,7 +102,7 @@ public final class MessageRepair {
         return RowChange.discarded(Reason.named(row.reason()), error);
     }
 
-    RepairResult retry(Seen seen, OperatorAction action, Duration patience) {
+    RepairResult retry(Seen seen, OperatorAction action, Duration timeout) {
         String by = action.actor();
         Operation opened = (session, row) -> {
             boolean due = row.nextAttempt() == null || !row.nextAttempt().isAfter(row.now());
@@ -115,7 +116,7 @@ public final class MessageRepair {
             }
             return opened(row);
         };
-        return change(seen, patience, action, MessageState.OPEN, opened, row -> {
+        return change(seen, timeout, action, MessageState.OPEN, opened, row -> {
             logged(row, "retried by " + by);
             events.publish(new InboxEvent.Repaired(InboxEvent.Message.of(row), by));
         });
@@ -153,11 +154,11 @@ public final class MessageRepair {
         });
     }
 
-    RepairResult discard(Seen seen, OperatorAction action, Duration patience) {
+    RepairResult discard(Seen seen, OperatorAction action, Duration timeout) {
         String by = action.actor();
         String reason = action.why();
         Operation discarded = (session, row) -> discarded(row, prefixedError("Discarded: " + reason, row));
-        return change(seen, patience, action, MessageState.DISCARDED, discarded, row -> {
+        return change(seen, timeout, action, MessageState.DISCARDED, discarded, row -> {
             logged(row, "discarded by " + by + ": " + reason);
             events.publish(new InboxEvent.Discarded(InboxEvent.Message.of(row), null, by));
         });
@@ -292,7 +293,7 @@ public final class MessageRepair {
     /** Applies and audits one state change. After the commit, {@code committed} receives the row as it was before. */
     private RepairResult change(
             Seen seen,
-            Duration patience,
+            Duration timeout,
             OperatorAction action,
             MessageState to,
             Operation operation,
@@ -305,12 +306,12 @@ public final class MessageRepair {
             return new Changed(row, to, row.lane());
         };
         boolean inLane = seen.state() != MessageState.PARKED || to == MessageState.DONE;
-        return change(seen, patience, inLane, work, changed -> committed.accept(changed.before()));
+        return change(seen, timeout, inLane, work, changed -> committed.accept(changed.before()));
     }
 
     /** Runs the work in a transaction, and retries while the lane is locked or a race is lost. */
-    private RepairResult change(Seen seen, Duration patience, boolean inLane, Work work, Consumer<Changed> committed) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private RepairResult change(Seen seen, Duration timeout, boolean inLane, Work work, Consumer<Changed> committed) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         int tries = 0;
         int races = 0;
         do {
@@ -344,7 +345,7 @@ public final class MessageRepair {
         return new Busy(
                 seen.id(),
                 "Messages of its key are being delivered, or others changed it at the same time; tried for "
-                        + DurationText.of(patience));
+                        + DurationText.of(timeout));
     }
 
     /**
@@ -359,7 +360,7 @@ public final class MessageRepair {
     /**
      * Runs the work if the row is unchanged since the operator saw it. Returns null if its lane could not be locked.
      */
-    private static @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
+    private @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
             Lane lane = row.lane();
@@ -376,7 +377,10 @@ public final class MessageRepair {
         } else if (row.state().successors().isEmpty()) {
             throw refused(row, "It is " + Explanation.word(row.state()) + ", which is final");
         }
-        return work.apply(session, row);
+        Changed changed = work.apply(session, row);
+        Lane left = row.lane();
+        channels.find(left.channel()).ifPresent(channel -> LaneOrder.release(session, left, channel));
+        return changed;
     }
 
     private static void write(InboxSession session, InboxMessage row, RowChange change, String by) {
