@@ -160,7 +160,7 @@ public final class MessageReader {
         EventDefinitions.Known definition = definitions.find(key, tenantId);
         if (definition == null) {
             body.validate();
-            return new ReadResult.UnknownEvent(key);
+            return new ReadResult.UnknownEvent(key, Strings.nullToEmpty(tenantId));
         }
         ChannelWarnings warn = warningsOf(channel);
         if (protobuf != null) {
