@@ -4,7 +4,9 @@ import io.github.flowablepubsub.modelcheck.CmmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import java.util.List;
+import java.util.Set;
 import org.flowable.cmmn.api.CmmnRepositoryService;
+import org.flowable.cmmn.api.repository.CaseDefinition;
 import org.flowable.cmmn.engine.CmmnEngineConfiguration;
 import org.flowable.cmmn.engine.impl.deployer.CmmnDeploymentManager;
 
@@ -16,13 +18,32 @@ final class CaseDefinitions {
     static List<Definition<Model>> latest(Object engine) {
         CmmnRepositoryService repository = ((CmmnEngineConfiguration) engine).getCmmnRepositoryService();
         return repository.createCaseDefinitionQuery().latestVersion().orderByCaseDefinitionKey().asc().list().stream()
-                .map(found -> new Definition<Model>(
-                        FileKind.MODEL,
-                        found.getId(),
-                        Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                        origin -> CmmnModels.of(
-                                origin, repository.getCmmnModel(found.getId()).getCaseById(found.getKey()))))
+                .map(found -> definition(repository, found))
                 .toList();
+    }
+
+    /** Returns the versions that are not the latest, but have running instances. */
+    static List<Definition<Model>> olderInUse(Object engine, Set<Definition.Version> latest) {
+        CmmnEngineConfiguration cmmn = (CmmnEngineConfiguration) engine;
+        CmmnRepositoryService repository = cmmn.getCmmnRepositoryService();
+        return repository.createCaseDefinitionQuery().list().stream()
+                .map(found -> definition(repository, found))
+                .filter(older -> !latest.contains(older.version()))
+                .filter(older -> cmmn.getCmmnRuntimeService()
+                                .createCaseInstanceQuery()
+                                .caseDefinitionId(older.id())
+                                .count()
+                        > 0)
+                .toList();
+    }
+
+    private static Definition<Model> definition(CmmnRepositoryService repository, CaseDefinition found) {
+        return new Definition<>(
+                FileKind.MODEL,
+                found.getId(),
+                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
+                origin -> CmmnModels.of(
+                        origin, repository.getCmmnModel(found.getId()).getCaseById(found.getKey())));
     }
 
     static void addDeployer(Object engine, DeploymentSignal signal) {

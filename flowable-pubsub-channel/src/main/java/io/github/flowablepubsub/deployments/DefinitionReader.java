@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.deployments;
 
 import com.google.common.base.Strings;
+import com.google.common.base.Suppliers;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.deployments.Definition.Version;
@@ -12,6 +13,7 @@ import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Texts;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,19 +24,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.util.IoUtil;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.repository.ProcessDefinition;
 import org.flowable.eventregistry.api.ChannelDefinition;
 import org.flowable.eventregistry.api.EventDefinition;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
 import org.flowable.eventsubscription.api.EventSubscriptionQuery;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +91,7 @@ final class DefinitionReader {
                 .list();
 
         List<Definition<Model>> models = new ArrayList<>(processes());
-        Object cmmn = engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        Object cmmn = cmmnEngine();
         if (cmmn != null) {
             models.addAll(CaseDefinitions.latest(cmmn));
         }
@@ -117,13 +123,24 @@ final class DefinitionReader {
                 .asc()
                 .list()
                 .stream()
-                .map(found -> new Definition<Model>(
-                        FileKind.MODEL,
-                        found.getId(),
-                        Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                        origin -> BpmnModels.of(
-                                origin, repository.getBpmnModel(found.getId()).getProcessById(found.getKey()))))
+                .map(this::process)
                 .toList();
+    }
+
+    private Definition<Model> process(ProcessDefinition found) {
+        return new Definition<>(
+                FileKind.MODEL,
+                found.getId(),
+                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
+                origin -> BpmnModels.of(
+                        origin,
+                        engine.getRepositoryService()
+                                .getBpmnModel(found.getId())
+                                .getProcessById(found.getKey())));
+    }
+
+    private @Nullable Object cmmnEngine() {
+        return engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
     private static boolean isPubSub(ChannelDefinition channel) {
@@ -162,10 +179,9 @@ final class DefinitionReader {
         List<EventFile> events = listing.events().stream()
                 .flatMap(event -> parse(event).stream())
                 .toList();
-        List<Model> models = listing.models().stream()
-                .map(model -> parse(model).orElseGet(() -> Model.unreadable(model.origin())))
-                .toList();
-        return new Deployed(models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models));
+        List<Model> models = listing.models().stream().map(this::model).toList();
+        return new Deployed(
+                models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models, listing));
     }
 
     @SuppressWarnings("unchecked") // a version always has the same parser
@@ -173,9 +189,14 @@ final class DefinitionReader {
         return (Optional<T>) parsed.computeIfAbsent(definition.version(), version -> {
             try {
                 return Optional.of(definition.parser().apply(definition.origin()));
-            } catch (RuntimeException e) {
-                if (DatabaseFailures.isDatabasesFault(e)) {
-                    throw e;
+            } catch (RuntimeException | StackOverflowError | LinkageError e) {
+                if (e instanceof RuntimeException failure && DatabaseFailures.isDatabasesFault(failure)) {
+                    throw failure;
+                } else if (definition.kind() == FileKind.MODEL && !(e instanceof FlowableObjectNotFoundException)) {
+                    log.warn(
+                            "Can't check the model {}: {}",
+                            Texts.printable(definition.origin().file()),
+                            DatabaseFailures.summary(e));
                 }
                 log.debug(
                         "The model check leaves out {}, which is undeployed or can't be parsed",
@@ -194,7 +215,8 @@ final class DefinitionReader {
     }
 
     /** Returns the channels' fixed events and BPMN messages that have a receiver although no latest model has one. */
-    private Set<String> receivedElsewhere(List<ChannelFile> channels, List<Model> models) {
+    private Set<String> receivedElsewhere(List<ChannelFile> channels, List<Model> models, Listing latest) {
+        Supplier<List<Model>> older = Suppliers.memoize(() -> olderModelsInUse(latest.versions()));
         Set<String> received = new HashSet<>();
         for (ChannelFile channel : channels) {
             if (channel instanceof ChannelFile.Inbound inbound) {
@@ -204,12 +226,40 @@ final class DefinitionReader {
                 if (name != null
                         && (hasAppConsumers.getAsBoolean()
                                 || (models.stream().noneMatch(model -> model.mayReceive(name, plain))
-                                        && isSubscribed(name, plain)))) {
+                                        && (isSubscribed(name, plain)
+                                                || older.get().stream()
+                                                        .anyMatch(model -> model.mayReceive(name, plain)))))) {
                     received.add(name);
                 }
             }
         }
         return received;
+    }
+
+    /** Returns the older versions that instances still run. A process counts with its whole deployment, because another may call it. */
+    private List<Model> olderModelsInUse(Set<Version> latest) {
+        List<Definition<Model>> inUse = new ArrayList<>();
+        for (ProcessDefinition found :
+                engine.getRepositoryService().createProcessDefinitionQuery().list()) {
+            Definition<Model> process = process(found);
+            if (!latest.contains(process.version())
+                    && engine.getRuntimeService()
+                                    .createProcessInstanceQuery()
+                                    .deploymentId(found.getDeploymentId())
+                                    .count()
+                            > 0) {
+                inUse.add(process);
+            }
+        }
+        Object cmmn = cmmnEngine();
+        if (cmmn != null) {
+            inUse.addAll(CaseDefinitions.olderInUse(cmmn, latest));
+        }
+        return inUse.stream().map(this::model).toList();
+    }
+
+    private Model model(Definition<Model> definition) {
+        return parse(definition).orElseGet(() -> Model.unreadable(definition.origin()));
     }
 
     private boolean isSubscribed(String name, boolean plainMessage) {

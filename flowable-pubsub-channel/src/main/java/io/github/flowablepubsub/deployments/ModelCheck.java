@@ -8,6 +8,7 @@ import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.modelcheck.ModelRules;
 import io.github.flowablepubsub.modelcheck.Problem;
 import io.github.flowablepubsub.store.DatabaseFailures;
@@ -45,6 +46,9 @@ public final class ModelCheck {
     /** What the last check has seen. */
     private Set<Version> checked = Set.of();
 
+    /** Whether a failure was logged since the last check that succeeded. */
+    private boolean failing;
+
     /**
      * Creates the check, which does nothing by itself.
      *
@@ -66,24 +70,20 @@ public final class ModelCheck {
     /**
      * Checks what is deployed when the plugin starts.
      *
-     * @throws FlowableException in the mode {@code FAIL}, if there are findings or the definitions can't be read
+     * @throws FlowableException in the mode {@code FAIL}, if there are errors
      */
     public synchronized void checkAtStart() {
         if (mode == ModelCheckMode.OFF) {
             return;
         }
         schedule.clear();
-        try {
-            check(reader.list());
-        } catch (RuntimeException e) {
-            if (mode == ModelCheckMode.FAIL) {
-                throw new FlowableException("The model check can't read the deployed definitions", e);
-            }
-            log.warn("Can't check the models; trying again in {}: {}", POLL_INTERVAL, DatabaseFailures.summary(e));
-        }
-        if (mode == ModelCheckMode.FAIL && !findings.all().isEmpty()) {
+        guarded(() -> check(reader.list()));
+        List<ModelFinding> errors = findings.all().stream()
+                .filter(finding -> finding.severity() == Severity.ERROR)
+                .toList();
+        if (mode == ModelCheckMode.FAIL && !errors.isEmpty()) {
             throw new FlowableException(
-                    findings.all().stream()
+                    errors.stream()
                             .map(ModelCheck::describe)
                             .collect(
                                     Collectors.joining(
@@ -102,10 +102,12 @@ public final class ModelCheck {
     public void checkIfDue() {
         if (schedule.takeIfDue(clock.instant())) {
             synchronized (this) {
-                Listing listing = reader.list();
-                if (!schedule.isPending()) { // otherwise the listing may show a part of the next deployment
-                    check(listing);
-                }
+                guarded(() -> {
+                    Listing listing = reader.list();
+                    if (!schedule.isPending()) { // otherwise the listing may show a part of the next deployment
+                        check(listing);
+                    }
+                });
             }
         }
     }
@@ -115,11 +117,29 @@ public final class ModelCheck {
         if (schedule.isPending()) {
             return;
         }
-        Listing listing = reader.list();
-        if (!listing.versions().equals(checked)) {
-            deployed();
-        } else if (findings.holdsAnyBack()) {
-            check(listing);
+        guarded(() -> {
+            Listing listing = reader.list();
+            if (!listing.versions().equals(checked)) {
+                deployed();
+            } else if (findings.holdsAnyBack()) {
+                check(listing);
+            }
+        });
+    }
+
+    /** Turns a failure of the check into one warning, however often it recurs: the check must never harm the application. */
+    private void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+            if (!failing) {
+                log.warn(
+                        "Can't check the models; trying again every {}: {}",
+                        POLL_INTERVAL,
+                        DatabaseFailures.summary(e));
+            }
+            log.debug("The model check failed", e);
+            failing = true;
         }
     }
 
@@ -127,9 +147,17 @@ public final class ModelCheck {
         Set<Version> versions = listing.versions();
         Set<FileKind> deployedKinds =
                 Sets.difference(versions, checked).stream().map(Version::kind).collect(Collectors.toSet());
-        findings.update(problems(listing), deployedKinds, clock.instant())
-                .forEach(finding -> log.warn("Model check: {}", describe(finding)));
+        findings.update(problems(listing), deployedKinds, clock.instant()).forEach(ModelCheck::log);
         checked = versions;
+        failing = false;
+    }
+
+    private static void log(ModelFinding finding) {
+        if (finding.severity() == Severity.ERROR) {
+            log.warn("Model check: {}", describe(finding));
+        } else {
+            log.info("Model hint, which may be wrong: {}", describe(finding));
+        }
     }
 
     private List<Problem> problems(Listing listing) {
@@ -145,7 +173,7 @@ public final class ModelCheck {
         return finding + " If it is intended, add " + finding.ignoreEntry() + " to flowable.pubsub.model-check.ignore.";
     }
 
-    /** Returns the findings that were reported and still hold as of the last check. Never blocks. */
+    /** Returns the errors and hints that were reported and still hold as of the last check. Never blocks. */
     public List<ModelFinding> findings() {
         return findings.all();
     }

@@ -1,82 +1,152 @@
 package io.github.flowablepubsub.modelcheck;
 
+import static com.google.common.base.Strings.nullToEmpty;
+
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
 import org.flowable.bpmn.model.CallActivity;
+import org.flowable.bpmn.model.Event;
+import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.FlowableListener;
+import org.flowable.bpmn.model.Gateway;
 import org.flowable.bpmn.model.IOParameter;
 import org.flowable.bpmn.model.ImplementationType;
+import org.flowable.bpmn.model.ManualTask;
+import org.flowable.bpmn.model.MultiInstanceLoopCharacteristics;
 import org.flowable.bpmn.model.ScriptTask;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.ServiceTask;
 import org.flowable.bpmn.model.SubProcess;
+import org.flowable.bpmn.model.TimerEventDefinition;
+import org.flowable.bpmn.model.UserTask;
+import org.flowable.bpmn.model.ValuedDataObject;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether a node of a process may give a variable another value. Java code may change any variable. */
+/**
+ * Tells which variables of the correlation keys an element of a process may change. What is not known to be harmless
+ * may change any.
+ *
+ * <p>A set of variables is a bit mask, so that a union takes constant time. In a model with more key variables than
+ * bits, some share a bit. That can only hide a finding.
+ */
 final class Assignments {
 
-    private Assignments() {}
+    /** Stands for code or input that may change any variable. */
+    static final long ANY = 1L << 63;
 
-    /** Returns whether one of the variables may differ before the node or its content subscribes to anything. */
-    static boolean mayChangeOnEntry(FlowNode node, Set<String> variables) {
-        if (variables.isEmpty()) {
-            return false;
+    /** Stands for a method call, which may change the properties of an object in a variable. */
+    private static final long PROPERTIES = 1L << 62;
+
+    /** The bits of the variables that the model assigns by name. */
+    static final long NAMED = PROPERTIES - 1;
+
+    private static final Pattern WORD = Pattern.compile("\\w+");
+    private static final Pattern QUOTED_WORD = Pattern.compile("(?<=['\"])\\w+(?=['\"])");
+
+    /** Matches code that hands the execution on, or sets a variable without naming it. */
+    private static final Pattern SETS_ANY = Pattern.compile(
+            "\\bexecution\\b(?!\\.[a-z]\\w*\\b(?!\\()|\\.get|\\.set\\w*Variable)|set\\w*Variable\\w*\\((?!\\s*['\"])|Service\\.");
+
+    private final Map<String, Long> bits = new HashMap<>();
+    private final Map<WaitKey, Long> reads = new HashMap<>();
+
+    Assignments(Collection<WaitKey> keys) {
+        for (WaitKey key : keys) {
+            long read = 0;
+            for (String value : key.correlation().values()) {
+                for (String path : Expressions.reads(value)) {
+                    String variable = path.split("\\.", 2)[0];
+                    bits.putIfAbsent(variable, 1L << (bits.size() % Long.bitCount(NAMED)));
+                    read |= ANY | (variable.equals("execution") ? 0 : named(variable));
+                    read |= variable.equals(path) || variable.equals("execution") ? 0 : PROPERTIES;
+                }
+            }
+            reads.put(key, read);
         }
-        return !node.getExecutionListeners().isEmpty()
-                || (node instanceof Activity activity
-                        && activity.getLoopCharacteristics() != null
-                        && (variables.contains("loopCounter")
-                                || isOneOf(activity.getLoopCharacteristics().getElementVariable(), variables)
-                                || isOneOf(activity.getLoopCharacteristics().getElementIndexVariable(), variables)))
-                || (node instanceof SubProcess scope
-                        && scope.getDataObjects().stream().anyMatch(local -> isOneOf(local.getName(), variables)));
     }
 
-    /** Returns whether one of the variables may differ after the node. */
-    static boolean mayChange(FlowNode node, Set<String> variables) {
-        if (variables.isEmpty()) {
-            return false;
-        }
-        return mayChangeOnEntry(node, variables)
-                || runsJava(node)
-                || results(node).anyMatch(result -> isOneOf(result, variables))
-                || (node instanceof ScriptTask task
-                        && variables.stream().anyMatch(String.valueOf(task.getScript())::contains))
-                || (node instanceof SubProcess scope
-                        && scope.getFlowElements().stream()
-                                .anyMatch(inner -> inner instanceof FlowNode step && mayChange(step, variables)));
+    /** Returns the changes that may give the key another value. */
+    long affecting(WaitKey key) {
+        return reads.getOrDefault(key, 0L);
     }
 
-    private static boolean runsJava(FlowNode node) {
-        if (!(node instanceof ServiceTask task) || task.getImplementation() == null) {
-            return false;
+    /** Returns what may change before the element or its content subscribes to anything. */
+    long onEntry(FlowElement element) {
+        long changes = listeners(element.getExecutionListeners().stream()
+                .filter(listener -> !(element instanceof FlowNode && "end".equals(listener.getEvent())))
+                .toList());
+        if (element instanceof Activity activity && activity.getLoopCharacteristics() != null) {
+            MultiInstanceLoopCharacteristics loop = activity.getLoopCharacteristics();
+            changes |= named("loopCounter") | named(loop.getElementVariable()) | named(loop.getElementIndexVariable());
         }
-        // An expression can set a variable only through the execution.
-        return !ImplementationType.IMPLEMENTATION_TYPE_EXPRESSION.equals(task.getImplementationType())
-                || task.getImplementation().contains("execution");
+        if (element instanceof SubProcess scope) {
+            changes |= named(scope.getDataObjects().stream().map(ValuedDataObject::getName));
+        } else if (element instanceof UserTask task && !task.getTaskListeners().isEmpty()) {
+            changes |= ANY;
+        }
+        return changes;
     }
 
-    /** Returns the variables in which the node stores its results. */
-    private static Stream<@Nullable String> results(FlowNode node) {
+    /** Returns what the node itself may change until a token has left it, without its content. */
+    long onLeaving(FlowNode node, boolean receivesEvent) {
+        return listeners(node.getExecutionListeners()) | work(node, receivesEvent);
+    }
+
+    long listeners(List<FlowableListener> listeners) {
+        return listeners.stream()
+                .mapToLong(listener -> code(listener.getImplementationType(), listener.getImplementation()))
+                .reduce(0, (some, others) -> some | others);
+    }
+
+    private long work(FlowNode node, boolean receivesEvent) {
         if (node instanceof SendEventServiceTask task) {
             return targets(task.getEventOutParameters());
+        } else if (receivesEvent) {
+            return named(BpmnModels.extensions(node).attributes("eventOutParameter", "target").stream());
         } else if (node instanceof CallActivity call) {
             return targets(call.getOutParameters());
         } else if (node instanceof ServiceTask task) {
-            return Stream.of(task.getResultVariableName());
+            return named(task.getResultVariableName())
+                    | (task.isTriggerable() ? ANY : code(task.getImplementationType(), task.getImplementation()));
         } else if (node instanceof ScriptTask task) {
-            return Stream.of(task.getResultVariable());
+            return named(task.getResultVariable()) | text(nullToEmpty(task.getScript()), WORD);
+        } else if (node instanceof Event event) {
+            // A message, signal or error brings variables, and one that is thrown runs other parts of the process.
+            return event.getEventDefinitions().stream().allMatch(TimerEventDefinition.class::isInstance) ? 0 : ANY;
         }
-        return BpmnModels.extensions(node).attributes("eventOutParameter", "target").stream();
+        return node instanceof Gateway || node instanceof SubProcess || node instanceof ManualTask ? 0 : ANY;
     }
 
-    private static Stream<@Nullable String> targets(List<IOParameter> parameters) {
-        return parameters.stream().map(IOParameter::getTarget);
+    private long code(@Nullable String type, @Nullable String implementation) {
+        return ImplementationType.IMPLEMENTATION_TYPE_EXPRESSION.equals(type)
+                ? text(nullToEmpty(implementation), QUOTED_WORD)
+                : ANY;
     }
 
-    private static boolean isOneOf(@Nullable String name, Set<String> variables) {
-        return name != null && variables.contains(name);
+    private long text(String code, Pattern names) {
+        return named(names.matcher(code).results().map(MatchResult::group))
+                | (SETS_ANY.matcher(code).find() ? ANY : 0)
+                | (code.contains("(") ? PROPERTIES : 0);
+    }
+
+    private long targets(List<IOParameter> parameters) {
+        return parameters.stream()
+                .mapToLong(parameter -> parameter.getTarget() == null ? ANY : named(parameter.getTarget()))
+                .reduce(0, (some, others) -> some | others);
+    }
+
+    private long named(Stream<String> variables) {
+        return variables.mapToLong(this::named).reduce(0, (some, others) -> some | others);
+    }
+
+    private long named(@Nullable String variable) {
+        return variable == null || variable.equals("execution") ? 0 : bits.getOrDefault(variable, 0L);
     }
 }

@@ -5,11 +5,11 @@ import static com.google.common.base.Strings.nullToEmpty;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.Receiver.Role;
+import io.github.flowablepubsub.support.BpmnElements;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.flowable.bpmn.model.BaseElement;
 import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.Event;
@@ -34,20 +34,25 @@ public final class BpmnModels {
     public static Model of(Origin origin, Process process) {
         Map<FlowNode, Receiver> receivers = new LinkedHashMap<>();
         List<Sender> senders = new ArrayList<>();
-        for (FlowNode node : process.findFlowElementsOfType(FlowNode.class, true)) {
+        List<IgnoredSetting> ignored = new ArrayList<>();
+        List<FlowNode> nodes = process.findFlowElementsOfType(FlowNode.class, true);
+        for (FlowNode node : nodes) {
             Receiver receiver = receiver(node);
             if (receiver != null) {
                 receivers.put(node, receiver);
             }
             if (node instanceof SendEventServiceTask task) {
-                senders.add(extensions(task)
-                        .sender(
-                                task.getId(),
-                                task.getEventType(),
-                                names(task.getEventInParameters(), IOParameter::getTarget)));
+                senders.add(extensions(task).sender(task.getId(), task.getEventType(), inParameters(task)));
             }
+            ignored.addAll(IgnoredSettings.of(node, receiver));
         }
-        return new Model(origin, false, List.copyOf(receivers.values()), senders, BpmnRivals.find(process, receivers));
+        return new Model(
+                origin,
+                false,
+                List.copyOf(receivers.values()),
+                senders,
+                BpmnRivals.find(process, nodes, receivers),
+                ignored);
     }
 
     private static @Nullable Receiver receiver(FlowNode node) {
@@ -57,13 +62,15 @@ public final class BpmnModels {
         Role role = role(node);
         if (role == null) {
             return null;
-        } else if (node instanceof Event event && !event.getEventDefinitions().isEmpty()) {
+        } else if (node instanceof Event event
+                && !event.getEventDefinitions().isEmpty()
+                && !BpmnElements.isOfEventRegistry(event.getEventDefinitions().get(0))) {
             return event.getEventDefinitions().get(0) instanceof MessageEventDefinition message
                     ? new Receiver(node.getId(), role, messageName(message), true, Map.of(), List.of())
                     : null;
         }
-        String eventType = extensions(node).text("eventType");
-        return eventType.isEmpty() ? null : extensions(node).receiver(node.getId(), role, eventType);
+        String eventType = BpmnElements.eventType(node);
+        return eventType == null ? null : extensions(node).receiver(node.getId(), role, eventType);
     }
 
     /** Returns how the element would receive; null if elements of its kind receive nothing. */
@@ -88,18 +95,27 @@ public final class BpmnModels {
         String eventType = isNullOrEmpty(task.getTriggerEventType()) ? task.getEventType() : task.getTriggerEventType();
         return new Receiver(
                 task.getId(),
-                Role.WAITS,
+                Role.AWAITS_REPLY,
                 nullToEmpty(eventType),
                 false,
                 extensions(task).correlation("triggerEventCorrelationParameter"),
-                names(task.getEventOutParameters(), IOParameter::getSource));
+                task.getEventOutParameters().stream()
+                        .map(IOParameter::getSource)
+                        .filter(source -> !isNullOrEmpty(source))
+                        .toList());
     }
 
-    private static List<String> names(List<IOParameter> parameters, Function<IOParameter, String> side) {
-        return parameters.stream()
-                .map(side)
-                .filter(name -> !isNullOrEmpty(name))
-                .toList();
+    private static Map<String, String> inParameters(SendEventServiceTask task) {
+        Map<String, String> sources = new LinkedHashMap<>();
+        for (IOParameter parameter : task.getEventInParameters()) {
+            String expression = parameter.getSourceExpression();
+            if (!isNullOrEmpty(parameter.getTarget())) {
+                sources.put(
+                        parameter.getTarget(),
+                        isNullOrEmpty(expression) ? nullToEmpty(parameter.getSource()) : expression);
+            }
+        }
+        return sources;
     }
 
     static Extensions extensions(BaseElement element) {

@@ -1,92 +1,306 @@
 package io.github.flowablepubsub.modelcheck;
 
-import com.google.common.collect.Sets;
-import io.github.flowablepubsub.modelcheck.Model.Rivals;
+import com.google.common.primitives.Ints;
+import io.github.flowablepubsub.modelcheck.Outlook.Wait;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.EventGateway;
+import org.flowable.bpmn.model.ExclusiveGateway;
 import org.flowable.bpmn.model.FlowElementsContainer;
 import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.MultiInstanceLoopCharacteristics;
 import org.flowable.bpmn.model.Process;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.StartEvent;
 import org.flowable.bpmn.model.SubProcess;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the receivers of a process that wait for one key side by side: on parallel branches, or as a boundary event or event
- * sub-process beside a receiver in its scope. Only receivers that are reached under any conditions count.
+ * Finds the subscriptions of a process instance that exist together and match the same message.
+ *
+ * <p>It visits each node once, from the end of the process to its start, and derives the node's {@link Outlook} from
+ * those that follow it. Outlooks are compared where subscriptions come to exist side by side: at a fork, an event-based
+ * gateway and a multi-instance activity, and where a <i>guard</i> (a boundary event or event sub-process) spans a scope.
  */
 final class BpmnRivals {
 
+    /** A pair that is certain, unless one of the changes can happen between the two subscriptions. */
+    private record Candidate(Rivals rivals, long unless) {}
+
+    private final Process process;
     private final Map<FlowNode, Receiver> receivers;
-    private final List<Receiver> sameKey;
-    private final TokenPaths paths;
-    private final Set<Rivals> found = new LinkedHashSet<>();
+    private final Map<FlowNode, Wait> waits = new HashMap<>();
+    private final Assignments assignments;
+    private final Map<FlowNode, Outlook> outlooks = new HashMap<>();
+    private final List<Candidate> candidates = new ArrayList<>();
 
-    private BpmnRivals(Map<FlowNode, Receiver> receivers, List<Receiver> sameKey) {
+    /** The changes that no single path shows: those of parallel tokens, and of earlier rounds of a loop. */
+    private long changesElsewhere;
+
+    private BpmnRivals(Process process, Map<FlowNode, Receiver> receivers) {
+        this.process = process;
         this.receivers = receivers;
-        this.sameKey = sameKey;
-        this.paths = new TokenPaths(WaitKey.of(sameKey.get(0)).variables());
-    }
-
-    static List<Rivals> find(Process process, Map<FlowNode, Receiver> receivers) {
-        List<Rivals> rivals = new ArrayList<>();
-        for (List<Receiver> sameKey : WaitKey.shared(receivers.values())) {
-            BpmnRivals search = new BpmnRivals(receivers, sameKey);
-            search.inScope(process);
-            for (FlowNode node : process.findFlowElementsOfType(FlowNode.class, true)) {
-                search.onBranchesOf(node);
-                if (node instanceof Activity activity) {
-                    search.atBoundaryOf(activity);
-                }
-                if (node instanceof SubProcess subProcess) {
-                    search.inScope(subProcess);
-                }
+        Map<FlowNode, WaitKey> keys = new LinkedHashMap<>();
+        receivers.forEach((node, receiver) -> {
+            if (WaitKey.isKnown(receiver)) {
+                keys.put(node, WaitKey.of(receiver));
             }
-            rivals.addAll(search.found);
-        }
-        return rivals;
+        });
+        assignments = new Assignments(keys.values());
+        keys.forEach((node, key) -> waits.put(
+                node,
+                new Wait(
+                        Objects.requireNonNull(receivers.get(node)),
+                        key,
+                        assignments.affecting(key),
+                        true,
+                        true,
+                        true)));
     }
 
-    /** Leaves out the nodes that both branches lead to: they lie behind a join, and so come after the others. */
-    private void onBranchesOf(FlowNode fork) {
-        List<FlowNode> branches = TokenPaths.parallelSuccessors(fork);
-        for (int i = 0; i < branches.size(); i++) {
-            for (FlowNode other : branches.subList(i + 1, branches.size())) {
-                FlowNode one = branches.get(i);
-                pair(
-                        Sets.difference(paths.alwaysReached(one), TokenPaths.everReached(other, fork)),
-                        Sets.difference(paths.alwaysReached(other), TokenPaths.everReached(one, fork)));
-            }
-        }
+    /** Returns the pairs in no particular order, possibly with repetitions. */
+    static List<Rivals> find(Process process, List<FlowNode> nodes, Map<FlowNode, Receiver> receivers) {
+        BpmnRivals search = new BpmnRivals(process, receivers);
+        return search.waits.isEmpty() ? List.of() : search.find(nodes);
     }
 
-    private void atBoundaryOf(Activity activity) {
-        pair(activity.getBoundaryEvents(), paths.waitingAt(activity));
-    }
+    private List<Rivals> find(List<FlowNode> nodes) {
+        List<FlowNode> roots =
+                new ArrayList<>(nodes.stream().filter(TokenPaths::isLinkTarget).toList());
+        changesElsewhere = roots.isEmpty() ? 0 : Assignments.ANY;
+        roots.addAll(TokenPaths.starts(process));
+        roots.addAll(TokenPaths.eventSubProcessStarts(process));
+        TokenPaths.lastToFirst(roots).forEach(node -> outlooks.put(node, entering(node)));
+        inside(process, assignments.listeners(process.getExecutionListeners()));
 
-    private void inScope(FlowElementsContainer scope) {
-        pair(TokenPaths.eventSubProcessStarts(scope), paths.waitingInside(scope));
-    }
-
-    private void pair(Collection<? extends FlowNode> some, Collection<? extends FlowNode> others) {
-        for (int one : positions(some)) {
-            for (int other : positions(others)) {
-                if (one != other) {
-                    found.add(new Rivals(sameKey.get(Math.min(one, other)), sameKey.get(Math.max(one, other))));
-                }
-            }
-        }
-    }
-
-    /** Returns the places in {@link #sameKey} of those nodes that wait for the key. */
-    private List<Integer> positions(Collection<? extends FlowNode> nodes) {
-        return nodes.stream()
-                .map(node -> sameKey.indexOf(receivers.get(node)))
-                .filter(position -> position >= 0)
-                .sorted()
+        // An event listener of the process may run at any step.
+        long anywhere = process.getEventListeners().isEmpty() ? 0 : Assignments.ANY;
+        return candidates.stream()
+                .map(candidate -> new Rivals(
+                        candidate.rivals.first(),
+                        candidate.rivals.second(),
+                        candidate.rivals.certain()
+                                && (candidate.unless & changesElsewhere) == 0
+                                && (anywhere == 0 || !candidate.rivals.first().readsVariables())))
                 .toList();
+    }
+
+    /** Returns the outlook of a token that enters the node. A start or boundary event is entered when it is triggered. */
+    private Outlook entering(FlowNode node) {
+        Outlook next = leaving(node);
+        if (node instanceof StartEvent && node.getSubProcess() == null) {
+            // Its out parameters are set before anything subscribes.
+            return next.after(assignments.listeners(node.getExecutionListeners()));
+        }
+        Receiver receiver = receivers.get(node);
+        next = next.after(assignments.onLeaving(node, receiver != null && !receiver.plainMessage()));
+        Outlook outlook;
+        if (node instanceof Activity activity) {
+            outlook = atActivity(activity, next);
+        } else if (TokenPaths.isWaitState(node)) {
+            outlook = Outlook.together(List.of(subscription(node), next.afterWaiting()));
+        } else {
+            // What lies behind a join comes after the joined branches, and not beside them.
+            outlook = TokenPaths.isJoin(node) ? next.later().optional() : next;
+        }
+        return outlook.after(assignments.onEntry(node));
+    }
+
+    private Outlook leaving(FlowNode node) {
+        List<SequenceFlow> flows = TokenPaths.flows(node);
+        if (node instanceof ExclusiveGateway) {
+            return Outlook.either(flows.stream().map(this::taking).toList());
+        } else if (node instanceof EventGateway) {
+            return atEventGateway(flows);
+        }
+        List<Outlook> branches = flows.stream()
+                .map(flow -> TokenPaths.isAlwaysTaken(node, flow)
+                        ? taking(flow)
+                        : taking(flow).optional())
+                .toList();
+        if (branches.size() < 2) {
+            return Outlook.together(branches);
+        }
+        Outlook all = Outlook.together(branches);
+        changesElsewhere |= all.changesEver();
+        compareNeighbours(flows, branches);
+        // Flowable interleaves the branches, so any of them may change a key between two subscriptions.
+        compare(branches.stream().map(each -> each.after(all.changesAtOnce())).toList(), false);
+        return all.after(all.changesAtOnce());
+    }
+
+    /** Flowable enters a fork's targets in the order of its flows, so nothing runs between two neighbours. */
+    private void compareNeighbours(List<SequenceFlow> flows, List<Outlook> branches) {
+        List<Outlook> neighbours = new ArrayList<>();
+        for (int i = 0; i < flows.size(); i++) {
+            FlowNode target = TokenPaths.target(flows.get(i));
+            if (branches.get(i).changesAtOnce() != 0) {
+                compare(neighbours, false);
+                neighbours.clear();
+            } else if (!target.isAsynchronous()) {
+                neighbours.add(at(target, branches.get(i)));
+            }
+        }
+        compare(neighbours, false);
+    }
+
+    private Outlook atEventGateway(List<SequenceFlow> flows) {
+        Outlook chosen = Outlook.either(flows.stream().map(this::taking).toList());
+        List<Outlook> events = new ArrayList<>(flows.stream()
+                .map(flow -> at(TokenPaths.target(flow), taking(flow)).after(chosen.changesAtOnce()))
+                .toList());
+        compare(events, true);
+        events.add(chosen.later());
+        return Outlook.together(events);
+    }
+
+    private Outlook atActivity(Activity activity, Outlook next) {
+        Outlook content = activity instanceof SubProcess scope ? inside(scope, 0) : subscription(activity);
+        boolean stops = content.stops() || TokenPaths.isWaitState(activity);
+        int instances = instances(activity, content.after(assignments.onEntry(activity)));
+
+        List<BoundaryEvent> guards = activity.getBoundaryEvents();
+        // Boundary events subscribe after a multi-instance activity has begun, and outside its instances.
+        long ofInstances =
+                activity.getLoopCharacteristics() == null ? 0 : assignments.onEntry(activity) | content.changesAtOnce();
+        Outlook guarded = guarded(guards, content.after(ofInstances), stops, receivers.get(activity));
+
+        List<Outlook> exits = new ArrayList<>(List.of(next));
+        guards.stream().filter(TokenPaths::interrupts).forEach(guard -> exits.add(outlook(guard)));
+        Outlook exit = Outlook.either(exits).after(content.changesEver());
+        if (TokenPaths.mayBeSkipped(activity) || instances == 0) {
+            return Outlook.together(List.of(guarded.optional(), exit.later()));
+        } else if (stops) {
+            return Outlook.together(List.of(guarded, exit.afterWaiting()));
+        }
+        return Outlook.together(List.of(guarded.optional(), TokenPaths.isPassed(activity) ? exit : exit.later()));
+    }
+
+    /** Compares the instances of an activity with each other. Returns how many there are at least. */
+    private int instances(Activity activity, Outlook content) {
+        MultiInstanceLoopCharacteristics loop = activity.getLoopCharacteristics();
+        if (loop == null) {
+            return 1;
+        }
+        String cardinality = Objects.requireNonNullElse(loop.getLoopCardinality(), "");
+        Integer count = Ints.tryParse(Expressions.bare(cardinality));
+        changesElsewhere |= content.changesEver();
+        if (!loop.isSequential() && (count == null || count > 1) && !TokenPaths.mayBeSkipped(activity)) {
+            content.waits().stream()
+                    .filter(Wait::always)
+                    .forEach(wait -> add(wait, wait, count != null && wait.isCertain(), 0));
+        }
+        return count == null ? 0 : count;
+    }
+
+    private Outlook inside(FlowElementsContainer scope, long changesAtStart) {
+        Outlook main = Outlook.either(
+                TokenPaths.starts(scope).stream().map(this::outlook).toList());
+        return guarded(TokenPaths.eventSubProcessStarts(scope), main.after(changesAtStart), main.stops(), null);
+    }
+
+    /**
+     * Compares the guards of a scope with each other and with its content. A guard stays subscribed while any token is
+     * in the scope, so it also meets the waits that come later or under a condition.
+     *
+     * @param stops whether a token certainly stays in the scope
+     * @param host the receiver to which the guards are attached, if any
+     * @return the outlook of the scope with its guards
+     */
+    private Outlook guarded(List<? extends FlowNode> guards, Outlook content, boolean stops, @Nullable Receiver host) {
+        if (guards.isEmpty()) {
+            return content;
+        }
+        List<Outlook> subscriptions = guards.stream().map(this::subscription).toList();
+        compare(subscriptions, true);
+        List<Outlook> parts = new ArrayList<>(List.of(content));
+        for (FlowNode guard : guards) {
+            if (!TokenPaths.interrupts(guard)) {
+                changesElsewhere |= outlook(guard).changesEver();
+                parts.add(outlook(guard).afterWaiting().optional());
+            }
+        }
+        Outlook spanned = Outlook.together(parts);
+        Outlook all = Outlook.together(subscriptions);
+        Map<WaitKey, Wait> byKey = all.byKey();
+        for (Wait wait : spanned.waits()) {
+            long unless = wait.always() && wait.atOnce() ? 0 : wait.affectedBy();
+            broader(wait, byKey).forEach(guard -> add(guard, wait, wait.keyKept(), unless));
+        }
+        // A broader wait in the scope may be over before the guard's message comes, unless it is the scope itself.
+        Map<WaitKey, Wait> waiting = content.only(Wait::always).byKey();
+        for (Wait guard : all.waits()) {
+            broader(guard, waiting)
+                    .forEach(wait ->
+                            add(guard, wait, wait.isCertain() && wait.receiver().equals(host), 0));
+        }
+        return Outlook.together(List.of(spanned, stops ? all : all.optional()));
+    }
+
+    /**
+     * Compares outlooks that begin at the same moment.
+     *
+     * @param endTogether whether their subscriptions also end at the same moment. Otherwise one with a broader key may
+     *     be over before the other's message comes
+     */
+    private void compare(List<Outlook> parts, boolean endTogether) {
+        Map<WaitKey, Wait> seen = new LinkedHashMap<>();
+        Map<WaitKey, Integer> seenIn = new HashMap<>();
+        for (int part = 0; part < parts.size(); part++) {
+            for (Wait wait : parts.get(part).only(Wait::always).waits()) {
+                Wait other = seen.get(wait.key());
+                if (other != null) {
+                    add(other, wait, other.isCertain() && wait.isCertain(), 0);
+                }
+                if (other == null || (wait.isCertain() && !other.isCertain())) {
+                    seen.put(wait.key(), wait);
+                    seenIn.put(wait.key(), part);
+                }
+            }
+        }
+        for (Wait wait : seen.values()) {
+            broader(wait, seen)
+                    .filter(other -> !Objects.equals(seenIn.get(other.key()), seenIn.get(wait.key())))
+                    .forEach(other -> add(other, wait, endTogether && other.isCertain() && wait.isCertain(), 0));
+        }
+    }
+
+    /** Returns those of the others that match each message of the wait. */
+    private static Stream<Wait> broader(Wait wait, Map<WaitKey, Wait> others) {
+        return wait.key().withBroaderKeys().stream().flatMap(key -> Stream.ofNullable(others.get(key)));
+    }
+
+    private void add(Wait one, Wait other, boolean certain, long unless) {
+        candidates.add(new Candidate(new Rivals(one.receiver(), other.receiver(), certain), unless));
+    }
+
+    private Outlook taking(SequenceFlow flow) {
+        return outlook(TokenPaths.target(flow)).after(assignments.onEntry(flow));
+    }
+
+    private Outlook outlook(FlowNode node) {
+        Outlook known = outlooks.get(node);
+        if (known == null) { // a loop leads back to it
+            changesElsewhere |= Assignments.ANY;
+            return Outlook.UNKNOWN;
+        }
+        return known;
+    }
+
+    private Outlook subscription(FlowNode node) {
+        Wait wait = waits.get(node);
+        return wait == null ? Outlook.NOTHING : new Outlook(List.of(wait), 0, 0, true);
+    }
+
+    /** Returns the part of an outlook that waits at the node itself. */
+    private Outlook at(FlowNode node, Outlook outlook) {
+        return outlook.only(wait -> wait.receiver().equals(receivers.get(node)));
     }
 }

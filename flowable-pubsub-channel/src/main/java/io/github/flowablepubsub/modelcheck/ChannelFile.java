@@ -112,6 +112,12 @@ public sealed interface ChannelFile {
             return config().policy(eventKey).cardinality() == ChannelPolicy.Cardinality.ALL;
         }
 
+        /** Returns whether a message of the event may wait for a receiver that subscribes later. */
+        boolean buffers(String eventKey) {
+            ChannelPolicy.BufferPolicy buffer = config().policy(eventKey).buffer();
+            return !buffer.timeToLive().isZero() || buffer.timeToLiveAttribute() != null;
+        }
+
         /** Returns what the file itself has under a section's {@code events}, such as {@code policy.events}, by event key. */
         Map<String, Object> eventSections(String section) {
             Map<String, Object> byKey = new LinkedHashMap<>();

@@ -4,7 +4,6 @@ import static com.google.common.base.Strings.isNullOrEmpty;
 import static com.google.common.base.Strings.nullToEmpty;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.modelcheck.Model.Rivals;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,22 +25,26 @@ public final class CmmnModels {
 
     public static Model of(Origin origin, Case model) {
         List<Receiver> receivers = new ArrayList<>();
+        List<Sender> senders = new ArrayList<>();
+        List<IgnoredSetting> ignored = new ArrayList<>();
         if (!isNullOrEmpty(model.getStartEventType())) {
-            receivers.add(extensions(model)
-                    .receiver(model.getId(), extensions(model).startRole(), model.getStartEventType()));
+            Extensions start = extensions(model);
+            receivers.add(start.receiver(model.getId(), start.startRole(), model.getStartEventType()));
+            ignored.addAll(IgnoredSettings.of(model.getId(), model.getStartEventType(), start));
         }
         Stage plan = model.getPlanModel();
-        plan.findPlanItemDefinitionsOfType(GenericEventListener.class, true).stream()
-                .filter(listener -> !isNullOrEmpty(listener.getEventType()))
-                .forEach(listener -> receivers.add(receiver(listener)));
-        List<Sender> senders = plan.findPlanItemDefinitionsOfType(SendEventServiceTask.class, true).stream()
-                .map(task -> extensions(task)
-                        .sender(
-                                task.getId(),
-                                task.getEventType(),
-                                extensions(task).attributes("eventInParameter", "target")))
-                .toList();
-        return new Model(origin, true, receivers, senders, rivals(plan));
+        for (GenericEventListener listener : plan.findPlanItemDefinitionsOfType(GenericEventListener.class, true)) {
+            if (!isNullOrEmpty(listener.getEventType())) {
+                receivers.add(receiver(listener));
+                ignored.addAll(IgnoredSettings.of(listener.getId(), listener.getEventType(), extensions(listener)));
+            }
+        }
+        for (SendEventServiceTask task : plan.findPlanItemDefinitionsOfType(SendEventServiceTask.class, true)) {
+            Extensions send = extensions(task);
+            senders.add(send.sender(task.getId(), task.getEventType(), send.inParameters()));
+            ignored.addAll(IgnoredSettings.of(task.getId(), task.getEventType(), send));
+        }
+        return new Model(origin, true, receivers, senders, rivals(plan), ignored);
     }
 
     private static Receiver receiver(GenericEventListener listener) {
@@ -55,7 +58,7 @@ public final class CmmnModels {
         Set<Rivals> rivals = new LinkedHashSet<>();
         for (Stage stage : stages) {
             for (List<Receiver> sameKey : WaitKey.shared(listeningAtOnce(stage))) {
-                sameKey.stream().skip(1).forEach(other -> rivals.add(new Rivals(sameKey.get(0), other)));
+                sameKey.stream().skip(1).forEach(other -> rivals.add(new Rivals(sameKey.get(0), other, true)));
             }
         }
         return List.copyOf(rivals);
@@ -66,6 +69,7 @@ public final class CmmnModels {
         for (PlanItem item : stage.getPlanItems()) {
             if (item.getPlanItemDefinition() instanceof GenericEventListener listener
                     && !isNullOrEmpty(listener.getEventType())
+                    && listener.getLifecycleListeners().isEmpty()
                     && isNullOrEmpty(listener.getAvailableConditionExpression())) {
                 listening.add(receiver(listener));
             } else if (item.getPlanItemDefinition() instanceof Stage inner

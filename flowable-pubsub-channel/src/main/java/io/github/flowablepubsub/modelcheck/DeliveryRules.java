@@ -6,7 +6,6 @@ import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
-import io.github.flowablepubsub.modelcheck.Receiver.Role;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,9 +100,8 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
     /** A BPMN message is correlated by exactly one value. Only a start event needs none. */
     private Stream<Problem> oneParameter(EventFile event, BpmnMessageTarget target, List<Receiver> receivers) {
         int count = event.correlationParameters().size();
-        Optional<Receiver> waiting = receivers.stream()
-                .filter(receiver -> receiver.role() == Role.WAITS)
-                .findFirst();
+        Optional<Receiver> waiting =
+                receivers.stream().filter(receiver -> receiver.role().waits()).findFirst();
         if (count == 1 || (count == 0 && waiting.isEmpty())) {
             return Stream.empty();
         }

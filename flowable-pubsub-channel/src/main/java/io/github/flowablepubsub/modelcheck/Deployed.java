@@ -29,7 +29,7 @@ public final class Deployed {
      *
      * @param fallback given a tenant and a definition's key, returns the tenant whose definition is used if the first has none; the
      *     same tenant if there is no fallback
-     * @param receivedElsewhere the events that an older version's instance waits for, or that the application's own code consumes
+     * @param receivedElsewhere the events that an older version's instance may receive, or that the application's own code consumes
      */
     public Deployed(
             List<Model> models,
@@ -82,6 +82,28 @@ public final class Deployed {
     /** Returns the channels that a tenant's send tasks can name, its own before those of the default tenant. */
     List<ChannelFile> channelsOf(String tenantId) {
         return visible(channels, ChannelFile::origin, tenantId).toList();
+    }
+
+    /** Returns the outbound channels of this key that other tenants have, whose instances may run a shared model. */
+    List<ChannelFile> outboundOfTenants(Model model, String key) {
+        return channels.stream()
+                .filter(channel -> !channel.inbound()
+                        && channel.origin().key().equals(key)
+                        && mayRunFor(model, channel.origin().tenantId()))
+                .toList();
+    }
+
+    /** Returns the definitions by which a model may send an event: its own tenant's, or else those of the tenants that share it. */
+    List<EventFile> sentEvents(Model model, String key) {
+        return event(key, model.tenantId()).map(List::of).orElseGet(() -> events.getOrDefault(key, List.of()).stream()
+                .filter(event -> mayRunFor(model, event.origin().tenantId()))
+                .toList());
+    }
+
+    /** An instance of a model without a tenant can get one when it starts, with or without the fallback. */
+    private boolean mayRunFor(Model model, String otherTenant) {
+        return !otherTenant.equals(model.tenantId())
+                && (model.tenantId().isEmpty() || standsIn(model.origin(), otherTenant));
     }
 
     private <T> Stream<T> visible(List<T> definitions, Function<T, Origin> origin, String tenantId) {

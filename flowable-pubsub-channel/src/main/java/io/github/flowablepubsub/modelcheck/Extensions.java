@@ -14,6 +14,8 @@ import java.util.function.UnaryOperator;
  */
 record Extensions(Function<String, List<Element>> byName) {
 
+    static final String START_CONFIGURATION = "startEventCorrelationConfiguration";
+
     /**
      * One extension element.
      *
@@ -50,6 +52,19 @@ record Extensions(Function<String, List<Element>> byName) {
         return values;
     }
 
+    /** Returns the sources of the in parameters by target. */
+    Map<String, String> inParameters() {
+        Map<String, String> sources = new LinkedHashMap<>();
+        for (Element parameter : byName.apply("eventInParameter")) {
+            String expression = parameter.attribute().apply("sourceExpression");
+            sources.put(
+                    parameter.attribute().apply("target"),
+                    expression.isEmpty() ? parameter.attribute().apply("source") : expression);
+        }
+        sources.remove("");
+        return sources;
+    }
+
     /** Describes the element that has these extensions as a receiver of an event. */
     Receiver receiver(String id, Receiver.Role role, String eventType) {
         return new Receiver(
@@ -62,7 +77,7 @@ record Extensions(Function<String, List<Element>> byName) {
     }
 
     /** Describes the task that has these extensions as a sender. */
-    Sender sender(String id, String eventType, List<String> inParameters) {
+    Sender sender(String id, String eventType, Map<String, String> inParameters) {
         return new Sender(
                 Strings.nullToEmpty(id),
                 Strings.nullToEmpty(eventType),
@@ -72,6 +87,6 @@ record Extensions(Function<String, List<Element>> byName) {
     }
 
     Receiver.Role startRole() {
-        return Receiver.Role.ofStart(text("startEventCorrelationConfiguration"));
+        return Receiver.Role.ofStart(text(START_CONFIGURATION));
     }
 }

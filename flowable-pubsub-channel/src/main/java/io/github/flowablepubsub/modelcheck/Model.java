@@ -8,13 +8,16 @@ import java.util.stream.Stream;
 /**
  * What the rules need to know about one process or case. {@link BpmnModels} and {@link CmmnModels} extract it.
  *
- * @param rivals the pairs of receivers that can wait for the same event and key at the same time
+ * @param rivals the pairs of receivers that wait side by side for the same message, in no particular order
  */
 @Internal
 public record Model(
-        Origin origin, boolean isCase, List<Receiver> receivers, List<Sender> senders, List<Rivals> rivals) {
-
-    record Rivals(Receiver first, Receiver second) {}
+        Origin origin,
+        boolean isCase,
+        List<Receiver> receivers,
+        List<Sender> senders,
+        List<Rivals> rivals,
+        List<IgnoredSetting> ignoredSettings) {
 
     String tenantId() {
         return origin.tenantId();
@@ -31,7 +34,7 @@ public record Model(
                 .map(plainMessage ->
                         new Receiver("", Receiver.Role.WAITS, "${unknown}", plainMessage, Map.of(), List.of()))
                 .toList();
-        return new Model(origin, false, anything, List.of(), List.of());
+        return new Model(origin, false, anything, List.of(), List.of(), List.of());
     }
 
     /** Returns whether an element receives this event or BPMN message, or an expression decides. */

@@ -4,7 +4,7 @@ package io.github.flowablepubsub.modelcheck;
 public enum ModelCheckMode {
     /** Findings are logged and reported, and the plugin starts. */
     WARN,
-    /** Findings stop the plugin's start. Those of later deployments are logged and reported. */
+    /** Errors stop the plugin's start. Those of later deployments are logged and reported. */
     FAIL,
     /** The models are not checked at start-up or after a deployment. */
     OFF

@@ -11,6 +11,7 @@ package io.github.flowablepubsub.modelcheck;
  * @param problem what does not fit
  * @param consequence what happens to messages or instances because of it
  * @param fix what to change
+ * @param severity whether the finding is certain or a guess
  */
 public record ModelFinding(
         Code code,
@@ -20,15 +21,37 @@ public record ModelFinding(
         String element,
         String problem,
         String consequence,
-        String fix) {
+        String fix,
+        Severity severity) {
+
+    /** Creates an error. */
+    public ModelFinding(
+            Code code,
+            String file,
+            String tenantId,
+            String definitionKey,
+            String element,
+            String problem,
+            String consequence,
+            String fix) {
+        this(code, file, tenantId, definitionKey, element, problem, consequence, fix, Severity.ERROR);
+    }
+
+    /** How sure the model check is of a finding. */
+    public enum Severity {
+        /** The files prove the mistake. It is logged as a warning, and stops the start in the mode {@code FAIL}. */
+        ERROR,
+        /** The files suggest a mistake, but the model may be correct. It is logged at INFO, and stops nothing. */
+        HINT
+    }
 
     /** The kinds of findings. */
     public enum Code {
-        /** A waiting element has no correlation parameter, although its event has some. */
+        /** A waiting element has no correlation parameter or only constants, although its event has further ones. */
         MISSING_CORRELATION,
         /** A correlation parameter is not one of the event's. */
         UNKNOWN_CORRELATION_PARAMETER,
-        /** A correlation value is taken as text, although it looks like an expression. */
+        /** A correlation value is taken as text, although it looks like an expression, or does not fit its type. */
         CONSTANT_CORRELATION_VALUE,
         /** A model or a channel names an event that has no definition. */
         UNKNOWN_EVENT,
@@ -40,10 +63,14 @@ public record ModelFinding(
         UNKNOWN_CHANNEL,
         /** A channel option names an event, a field or a path that can't exist. */
         INEFFECTIVE_OPTION,
-        /** Two elements of one instance wait for the same event and key at the same time. */
+        /** Two subscriptions exist together and match the same message. */
         AMBIGUOUS_RECEIVERS,
         /** A start event takes the messages that another model will wait for. */
-        START_TAKES_MESSAGES
+        START_TAKES_MESSAGES,
+        /** An in parameter sends a text that looks like a variable's name, or does not fit its field's type. */
+        CONSTANT_FIELD_VALUE,
+        /** An element has a setting that Flowable ignores, or that can't work. */
+        INEFFECTIVE_SETTING
     }
 
     /** Returns the entry for {@code flowable.pubsub.model-check.ignore} that accepts this finding. */

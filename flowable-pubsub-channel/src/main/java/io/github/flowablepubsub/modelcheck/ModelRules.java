@@ -18,6 +18,7 @@ public final class ModelRules {
         return Stream.of(
                         deployed.models().stream().flatMap(model -> new ReceiverRules(deployed, model).check()),
                         deployed.models().stream().flatMap(model -> new SenderRules(deployed, model).check()),
+                        deployed.models().stream().flatMap(model -> new SettingRules(deployed, model).check()),
                         new RivalRules(deployed).check(),
                         deployed.channels(Inbound.class)
                                 .flatMap(channel -> new DeliveryRules(deployed, channel).check()),

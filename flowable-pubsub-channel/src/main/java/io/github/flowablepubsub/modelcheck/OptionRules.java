@@ -10,6 +10,7 @@ import io.github.flowablepubsub.channel.MappingSettings;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ record OptionRules(Deployed deployed, Inbound channel) {
 
     /** Matches a step of a JSON pointer that is written as in JSONPath: {@code items[0]}, {@code items[*]} or {@code *}. */
     private static final Pattern JSON_PATH_STEP = Pattern.compile("\\[(\\d*|\\*)](?=/|\\.|\\[|$)|/\\*(?=/|$)");
+
+    /** Matches a pointer whose only brackets end it. Bodies made from web forms have such names: {@code tags[]}, {@code phone[0]}. */
+    private static final Pattern FORM_FIELD = Pattern.compile("[^\\[*]*\\[[\\w\\[\\]]*]");
 
     Stream<Problem> check() {
         if (channel.config().pipelineDelegateExpression() != null) {
@@ -112,8 +116,16 @@ record OptionRules(Deployed deployed, Inbound channel) {
                 deployed.events(channel).stream().map(EventFile::key).toList();
         if (known.contains(key)
                 || (target != null && target.messageName().equals(key))
-                || isForUndefinedEvent(key, content, known)) {
+                || sets(content, "onUnknownEvent")) {
             return Optional.empty();
+        } else if (sets(content, "onNoMatch") && !isTypo(key, known)) {
+            // The policy disposes of the messages of an event that may be left undefined on purpose.
+            return NearMiss.closest(key, known)
+                    .map(similar -> hint(
+                            option,
+                            "Event " + key + " has no definition, and resembles " + similar + ".",
+                            "If " + similar + " is meant, the option has no effect.",
+                            "Correct the event key, or write onUnknownEvent in place of onNoMatch."));
         }
         return Optional.of(problem(
                         option,
@@ -144,13 +156,20 @@ record OptionRules(Deployed deployed, Inbound channel) {
                                 .until(FileKind.EVENT));
     }
 
-    /** Returns whether a policy is meant to dispose of the messages of an event that is left undefined on purpose. */
-    private static boolean isForUndefinedEvent(String key, @Nullable Object policy, List<String> known) {
+    private static boolean sets(@Nullable Object policy, String parkingOption) {
         return policy instanceof Map<?, ?> options
                 && options.get("parking") instanceof Map<?, ?> parking
-                && (parking.containsKey("onUnknownEvent")
-                        || (parking.containsKey("onNoMatch")
-                                && NearMiss.closest(key, known).isEmpty()));
+                && parking.containsKey(parkingOption);
+    }
+
+    /** Tells a slip, such as {@code payed} for {@code paid}, from a related event, such as {@code unpaid} or {@code paidV2}. */
+    private boolean isTypo(String key, List<String> known) {
+        return NearMiss.closest(key, known)
+                .filter(meant -> NearMiss.distance(key, meant) <= 2)
+                .filter(meant ->
+                        !key.contains(meant) && !key.replaceAll("\\d", "").equals(meant.replaceAll("\\d", "")))
+                .filter(meant -> !channel.eventSections("policy").containsKey(meant))
+                .isPresent();
     }
 
     private Stream<Problem> notInSchema(EventFile event) {
@@ -216,13 +235,18 @@ record OptionRules(Deployed deployed, Inbound channel) {
         }
         String indexed =
                 pointer.replaceAll("/?\\[(\\d+)]\\.?(?=[^/\\[])", "/$1/").replaceAll("/?\\[(\\d+)]", "/$1");
-        return Optional.of(problem(
-                option,
-                "The JSON pointer " + pointer + " takes brackets and * as part of a name.",
-                "The option finds nothing.",
-                JSON_PATH_STEP.matcher(indexed).find()
-                        ? "A pointer selects one value; map the whole array to a field of type json."
-                        : "Write " + indexed + "."));
+        String problem = "The JSON pointer " + pointer + " takes brackets and * as part of a name.";
+        String fix = JSON_PATH_STEP.matcher(indexed).find()
+                ? "A pointer selects one value; map the whole array to a field of type json."
+                : "Write " + indexed + ".";
+        return Optional.of(
+                FORM_FIELD.matcher(pointer).matches()
+                        ? hint(option, problem, "Unless the body has such a name, the option finds nothing.", fix)
+                        : problem(option, problem, "The option finds nothing.", fix));
+    }
+
+    private Problem hint(String option, String problem, String consequence, String fix) {
+        return channel.origin().problem(Severity.HINT, Code.INEFFECTIVE_OPTION, option, problem, consequence, fix);
     }
 
     private Problem problem(String option, String problem, String consequence, String fix) {

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.support.Texts;
 
 /**
@@ -11,8 +12,14 @@ import io.github.flowablepubsub.support.Texts;
 @Internal
 public record Origin(String file, String tenantId, String key) {
 
-    /** Describes a problem at one of this definition's elements. Each text is a full sentence. */
+    /** Describes an error at one of this definition's elements. Each text is a full sentence. */
     Problem problem(ModelFinding.Code code, String element, String problem, String consequence, String fix) {
+        return problem(Severity.ERROR, code, element, problem, consequence, fix);
+    }
+
+    /** Describes a problem at one of this definition's elements. The texts of a hint must read as a guess. */
+    Problem problem(
+            Severity severity, ModelFinding.Code code, String element, String problem, String consequence, String fix) {
         return new Problem(
                 new ModelFinding(
                         code,
@@ -21,8 +28,9 @@ public record Origin(String file, String tenantId, String key) {
                         Texts.printable(key),
                         Texts.printable(element),
                         Texts.printable(problem),
-                        consequence,
-                        Texts.printable(fix)),
+                        Texts.printable(consequence),
+                        Texts.printable(fix),
+                        severity),
                 null);
     }
 }

@@ -5,13 +5,14 @@ import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Outbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the fields which an outbound channel's options name exist in the events that are sent through it. */
+/** Checks that the fields which an outbound channel's options name exist in the events that are sent through it, and are filled. */
 record OutboundRules(Deployed deployed, Outbound channel) {
 
     Stream<Problem> check() {
@@ -31,37 +32,87 @@ record OutboundRules(Deployed deployed, Outbound channel) {
                         "messages have no subject"));
     }
 
+    /** A task that sends through the channel, with one definition of its event. */
+    private record Send(Model model, Sender sender, EventFile event) {}
+
     private Stream<Problem> field(String option, @Nullable String name, String effect) {
         if (name == null) {
             return Stream.empty();
         }
-        List<EventFile> sent = deployed.models().stream()
-                .flatMap(this::eventsSentBy)
-                .distinct()
+        List<Send> sends = deployed.models().stream().flatMap(this::sendsOf).toList();
+        List<Send> withField = sends.stream()
+                .filter(send -> send.event().fields().contains(name))
                 .toList();
-        List<String> fields =
-                sent.stream().flatMap(event -> event.fields().stream()).toList();
-        if (sent.isEmpty() || fields.contains(name)) {
+        List<Send> unfilled = withField.stream()
+                .filter(send -> !send.sender().inParameters().containsKey(name))
+                .toList();
+        if (sends.isEmpty() || (!withField.isEmpty() && unfilled.isEmpty())) {
             return Stream.empty();
         }
-        return Stream.of(channel.origin()
-                .problem(
-                        Code.INEFFECTIVE_OPTION,
-                        option,
-                        "Field " + name + " is in no event that is sent through the channel ("
-                                + sent.stream().map(EventFile::key).distinct().collect(Collectors.joining(", ")) + ").",
-                        "The option has no effect: " + effect + ".",
-                        didYouMean(name, fields) + "Correct the name, or add the field to the event."));
+        // Another task may fill the field, or an expression may choose this channel for another event.
+        boolean certain = unfilled.size() == withField.size()
+                && deployed.models().stream()
+                        .flatMap(model -> model.senders().stream())
+                        .noneMatch(sender -> mayFill(sender, name));
+        String consequence = (certain ? "The option has no effect: " : "This may be unintended: such ") + effect + ".";
+        if (withField.isEmpty()) {
+            List<EventFile> sent = sends.stream().map(Send::event).distinct().toList();
+            return problem(
+                    certain,
+                    option,
+                    "Field " + name + " is in no event that is sent through the channel ("
+                            + sent.stream().map(EventFile::key).distinct().collect(Collectors.joining(", ")) + ").",
+                    consequence,
+                    didYouMean(
+                                    name,
+                                    sent.stream()
+                                            .flatMap(event -> event.fields().stream())
+                                            .toList()) + "Correct the name, or add the field to the event.");
+        }
+        Send send = unfilled.get(0);
+        return problem(
+                certain,
+                option,
+                "Task " + send.sender().id() + " in " + send.model().name() + " does not fill field " + name
+                        + (certain ? ", nor does any other." : "."),
+                consequence,
+                "Add <flowable:eventInParameter source=\"${" + name + "}\" target=\"" + name + "\"/> to the task.");
     }
 
-    private Stream<EventFile> eventsSentBy(Model model) {
+    private static boolean mayFill(Sender sender, String field) {
+        return Expressions.isExpression(sender.channelKey())
+                && sender.inParameters().containsKey(field);
+    }
+
+    private Stream<Problem> problem(boolean certain, String option, String problem, String consequence, String fix) {
+        return Stream.of(channel.origin()
+                .problem(
+                        certain ? Severity.ERROR : Severity.HINT,
+                        Code.INEFFECTIVE_OPTION,
+                        option,
+                        problem,
+                        consequence,
+                        fix));
+    }
+
+    private Stream<Send> sendsOf(Model model) {
         String key = channel.origin().key();
-        return model.senders().stream()
+        List<Sender> senders = model.senders().stream()
                 .filter(sender -> sender.channelKeys().contains(key))
-                .filter(sender -> deployed.channelsOf(model.tenantId()).stream()
+                .toList();
+        if (senders.isEmpty() || !isUsedBy(model)) {
+            return Stream.empty();
+        }
+        return senders.stream().flatMap(sender -> deployed.sentEvents(model, sender.eventType()).stream()
+                .map(event -> new Send(model, sender, event)));
+    }
+
+    private boolean isUsedBy(Model model) {
+        String key = channel.origin().key();
+        return deployed.outboundOfTenants(model, key).contains(channel)
+                || deployed.channelsOf(model.tenantId()).stream()
                         .filter(visible -> visible.origin().key().equals(key))
                         .findFirst()
-                        .equals(Optional.of(channel)))
-                .flatMap(sender -> deployed.event(sender.eventType(), model.tenantId()).stream());
+                        .equals(Optional.of(channel));
     }
 }

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record Problem(ModelFinding finding, @Nullable FileKind missing) {
 
+    boolean isError() {
+        return finding.severity() == ModelFinding.Severity.ERROR;
+    }
+
     /** Returns this problem as one that a further file of the given kind may resolve. */
     Problem until(FileKind kind) {
         return new Problem(finding, kind);

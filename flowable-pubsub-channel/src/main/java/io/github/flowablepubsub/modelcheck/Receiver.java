@@ -22,15 +22,40 @@ record Receiver(
     enum Role {
         /** A running instance waits here. */
         WAITS,
+        /** A task waits for the reply to its own request. It subscribes before the request leaves. */
+        AWAITS_REPLY,
         /** Each matching message starts an instance. */
         STARTS,
+        /** A matching message starts an instance, unless one with its correlation key is running. */
+        STARTS_UNIQUE,
         /** Starts an instance only for the keys that the application has subscribed through Flowable's API. */
         STARTS_ON_REQUEST;
 
+        static final String UNIQUE = "storeAsUniqueReferenceId";
+        static final String MANUAL = "manualSubscription";
+
         /** Returns the role of a start with the given {@code startEventCorrelationConfiguration}. */
         static Role ofStart(String configuration) {
-            return configuration.equals("manualSubscription") ? STARTS_ON_REQUEST : STARTS;
+            return switch (configuration) {
+                case UNIQUE -> STARTS_UNIQUE;
+                case MANUAL -> STARTS_ON_REQUEST;
+                default -> STARTS;
+            };
         }
+
+        boolean waits() {
+            return this == WAITS || this == AWAITS_REPLY;
+        }
+
+        /** Returns whether the deployment subscribes the start event. */
+        boolean startsByItself() {
+            return this == STARTS || this == STARTS_UNIQUE;
+        }
+    }
+
+    /** Returns whether a correlation value is an expression. */
+    boolean readsVariables() {
+        return correlation.values().stream().anyMatch(Expressions::isExpression);
     }
 
     /** Returns whether it is known from the model which event of the event registry this element receives. */

@@ -4,7 +4,9 @@ import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
 
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.modelcheck.Receiver.Role;
+import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.support.NearMiss;
 import java.util.List;
 import java.util.Optional;
@@ -34,11 +36,16 @@ record ReceiverRules(Deployed deployed, Model model) {
                     && (!channel.detectsTenant() || model.tenantId().isEmpty());
             return ofOtherTenants ? Stream.empty() : Stream.of(unknownEvent(receiver));
         }
+        List<Problem> values = receiver.correlation().entrySet().stream()
+                .flatMap(parameter ->
+                        correlation(receiver, event.get(), parameter.getKey(), parameter.getValue(), sources))
+                .toList();
         return Stream.of(
-                        missingCorrelation(receiver, event.get(), sources),
-                        receiver.correlation().entrySet().stream()
-                                .flatMap(parameter ->
-                                        correlation(receiver, event.get(), parameter.getKey(), parameter.getValue())),
+                        values.stream().anyMatch(Problem::isError)
+                                ? Stream.<Problem>empty()
+                                : missingCorrelation(receiver, event.get(), sources),
+                        values.stream(),
+                        uniqueStart(receiver, event.get()),
                         outParameters(receiver, event.get(), sources))
                 .flatMap(problems -> problems);
     }
@@ -53,7 +60,7 @@ record ReceiverRules(Deployed deployed, Model model) {
         boolean likePubSubEvent = NearMiss.closest(receiver.name(), knownEvents())
                 .filter(meant -> !deployed.sources(meant, model).isEmpty())
                 .isPresent();
-        boolean reported = ((onlyPubSub && receiver.role() == Role.WAITS) || likePubSubEvent)
+        boolean reported = ((onlyPubSub && receiver.role().waits()) || likePubSubEvent)
                 && !deployed.mayComeFromElsewhere(receiver.name(), model)
                 && deployed.inboundFor(model).allMatch(channel -> deployed.events(channel, receiver.name())
                         .isEmpty());
@@ -66,7 +73,7 @@ record ReceiverRules(Deployed deployed, Model model) {
                 Code.UNKNOWN_EVENT,
                 receiver,
                 "Event " + receiver.name() + " has no definition.",
-                receiver.role() == Role.WAITS ? "The instance waits forever." : "No instance is ever started.",
+                receiver.role().waits() ? "The instance waits forever." : "No instance is ever started.",
                 didYouMean(receiver.name(), known) + "Correct eventType, or deploy the event's .event file.");
         // A similar event that nothing receives shows a typo, and not a file that is still to come.
         boolean typo = NearMiss.closest(receiver.name(), known)
@@ -82,34 +89,51 @@ record ReceiverRules(Deployed deployed, Model model) {
     }
 
     private Stream<Problem> missingCorrelation(Receiver receiver, EventFile event, List<Inbound> sources) {
-        if (receiver.role() != Role.WAITS
-                || !receiver.correlation().isEmpty()
-                || event.correlationParameters().isEmpty()
+        List<String> unused = event.correlationParameters().stream()
+                .filter(parameter -> !receiver.correlation().containsKey(parameter))
+                .toList();
+        if (!receiver.role().waits()
+                || receiver.readsVariables()
+                || unused.isEmpty()
                 || sources.stream().anyMatch(channel -> channel.allowsSeveralReceivers(event.key()))) {
             return Stream.empty();
         }
-        String parameter = event.correlationParameters().get(0);
+        String parameter = unused.get(0);
         return Stream.of(problem(
                 Code.MISSING_CORRELATION,
                 receiver,
-                "It waits for event " + event.key() + " without a correlation parameter, although the event has "
-                        + String.join(", ", event.correlationParameters()) + ".",
+                "It waits for event " + event.key()
+                        + (receiver.correlation().isEmpty()
+                                ? " without a correlation parameter, although the event has "
+                                : " by constants alone, although the event also has ")
+                        + String.join(", ", unused) + ".",
                 "It takes any order's message.",
-                "Add <flowable:" + (isReply(receiver) ? "triggerEvent" : "event") + "CorrelationParameter name=\""
-                        + parameter + "\" value=\"${" + parameter + "}\"/>."));
+                "Add <flowable:" + (receiver.role() == Role.AWAITS_REPLY ? "triggerEvent" : "event")
+                        + "CorrelationParameter name=\"" + parameter + "\" value=\"${" + parameter + "}\"/>."));
     }
 
-    private boolean isReply(Receiver receiver) {
-        return model.senders().stream().anyMatch(sender -> sender.id().equals(receiver.id()));
+    private Stream<Problem> uniqueStart(Receiver receiver, EventFile event) {
+        if (receiver.role() != Role.STARTS_UNIQUE
+                || !event.correlationParameters().isEmpty()) {
+            return Stream.empty();
+        }
+        return Stream.of(problem(
+                Code.INEFFECTIVE_SETTING,
+                receiver,
+                "It is a unique start, but event " + event.key() + " has no correlation parameter to be unique by.",
+                "No instance is ever started.",
+                "Set \"correlationParameter\": true on a field in "
+                        + event.origin().file() + ", or remove " + Role.UNIQUE + "."));
     }
 
-    private Stream<Problem> correlation(Receiver receiver, EventFile event, String name, String value) {
+    private Stream<Problem> correlation(
+            Receiver receiver, EventFile event, String name, String value, List<Inbound> sources) {
         if (!event.correlationParameters().contains(name)) {
             return Stream.of(unknownParameter(receiver, event, name));
         } else if (receiver.role() == Role.STARTS_ON_REQUEST) {
             return Stream.empty(); // the application supplies the values
         } else if (Expressions.isExpression(value)) {
-            return receiver.role() == Role.WAITS
+            return receiver.role().waits()
                     ? Stream.empty()
                     : constant(
                             receiver,
@@ -118,17 +142,45 @@ record ReceiverRules(Deployed deployed, Model model) {
                             "Remove the correlation parameter, or give it a constant value.");
         } else if (receiver.correlation().values().stream().allMatch(String::isEmpty)) {
             return constant(receiver, "Correlation parameter " + name + " has no value.", fix(receiver, name));
-        } else if (!value.isEmpty() && Expressions.looksForgotten(name, value)) {
-            return constant(
-                    receiver,
-                    "The value of " + name + " is the text \"" + value + "\", not a variable.",
-                    fix(receiver, Expressions.bare(value)));
+        } else if (value.isEmpty()) {
+            return Stream.empty();
         }
-        return Stream.empty();
+        Severity forgotten = Constants.forgottenExpression(name, value).orElse(null);
+        String text = "The value of " + name + " is the text \"" + value + "\"";
+        String type = event.model().getPayload(name).getType();
+        if (forgotten == Severity.ERROR) {
+            return constant(receiver, text + ", not a variable.", fix(receiver, Expressions.bare(value)));
+        } else if (Constants.isTyped(type) && !isExtractedByBean(sources)) {
+            return typed(receiver, name, type, value);
+        }
+        return Stream.ofNullable(forgotten).map(hint -> model.origin()
+                .problem(
+                        hint,
+                        Code.CONSTANT_CORRELATION_VALUE,
+                        receiver.id(),
+                        text + ", which may be meant as a variable.",
+                        "If so, it never matches a message.",
+                        fix(receiver, Expressions.bare(value))));
+    }
+
+    /** Flowable compares the constant with the message's value as Java prints it, so that 7 is not 07, and a double 5 is 5.0. */
+    private Stream<Problem> typed(Receiver receiver, String name, String type, String value) {
+        Object exact = FieldTypes.exact(type, value);
+        if (exact != null && exact.toString().equals(value)) {
+            return Stream.empty();
+        }
+        return constant(
+                receiver,
+                "The value of " + name + " is the text \"" + value + "\", which no value of type " + type + " has.",
+                exact == null ? "Correct the value or the field's type." : "Write value=\"" + exact + "\".");
+    }
+
+    private static boolean isExtractedByBean(List<Inbound> sources) {
+        return sources.stream().anyMatch(channel -> channel.config().payloadExtractorDelegateExpression() != null);
     }
 
     private static String fix(Receiver receiver, String variable) {
-        return receiver.role() == Role.WAITS
+        return receiver.role().waits()
                 ? "Write value=\"${" + variable + "}\"."
                 : "Remove the correlation parameter to start an instance for any value.";
     }
@@ -155,7 +207,7 @@ record ReceiverRules(Deployed deployed, Model model) {
     }
 
     private Stream<Problem> outParameters(Receiver receiver, EventFile event, List<Inbound> sources) {
-        if (sources.stream().anyMatch(channel -> channel.config().payloadExtractorDelegateExpression() != null)) {
+        if (isExtractedByBean(sources)) {
             return Stream.empty(); // the bean may add fields
         }
         return receiver.outParameters().stream()

@@ -1,10 +1,13 @@
 package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
+import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
-import io.github.flowablepubsub.modelcheck.Model.Rivals;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.modelcheck.Receiver.Role;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,12 +27,45 @@ record RivalRules(Deployed deployed) {
                 .collect(
                         Collectors.groupingBy(element -> element.receiver().name(), TreeMap::new, Collectors.toList()));
         return Stream.concat(
-                deployed.models().stream().flatMap(model -> model.rivals().stream()
-                        .filter(rivals -> isAmbiguous(model, rivals.first()))
-                        .map(rivals -> ambiguous(model, rivals))),
+                deployed.models().stream().flatMap(this::ambiguous),
                 byEvent.values().stream().flatMap(elements -> elements.stream()
-                        .filter(element -> element.receiver().role() == Role.STARTS)
-                        .flatMap(start -> earlyMessages(start, elements))));
+                        .filter(element -> element.receiver().role().startsByItself())
+                        .flatMap(start -> acrossModels(start, elements))));
+    }
+
+    /** Reports each pair at its element that comes first in the model, and each element once. */
+    private Stream<Problem> ambiguous(Model model) {
+        Map<Receiver, Integer> positions = new HashMap<>();
+        model.receivers().forEach(receiver -> positions.put(receiver, positions.size()));
+        Comparator<Receiver> inModel = Comparator.comparingInt(receiver -> positions.getOrDefault(receiver, 0));
+        Map<Receiver, Rivals> byFirst = new TreeMap<>(inModel);
+        Stream.concat(model.rivals().stream(), withStartEvents(model))
+                .map(pair -> inModel.compare(pair.first(), pair.second()) <= 0 ? pair : pair.swapped())
+                .forEach(pair -> byFirst.merge(
+                        pair.first(), pair, (one, other) -> other.certain() && !one.certain() ? other : one));
+        return byFirst.values().stream()
+                .filter(pair -> isAmbiguous(model, pair.first()))
+                .map(pair -> ambiguous(model, pair));
+    }
+
+    /**
+     * A start event is always subscribed, so it meets every other receiver of its model. A unique start yields to the
+     * instance that is running.
+     */
+    private static Stream<Rivals> withStartEvents(Model model) {
+        Map<WaitKey, Receiver> starts = new HashMap<>();
+        List<Receiver> receivers =
+                model.receivers().stream().filter(Receiver::receivesFixedEvent).toList();
+        receivers.stream()
+                .filter(receiver -> receiver.role().startsByItself() && !receiver.readsVariables())
+                .forEach(start -> starts.putIfAbsent(WaitKey.of(start), start));
+        return receivers.stream().flatMap(other -> WaitKey.of(other).withBroaderKeys().stream()
+                .flatMap(key -> Stream.ofNullable(starts.get(key)))
+                .filter(start -> !start.equals(other))
+                .filter(start -> other.role().waits()
+                        ? start.role() == Role.STARTS
+                        : other.role().startsByItself())
+                .map(start -> new Rivals(start, other, true)));
     }
 
     /** Returns whether a Pub/Sub channel brings what the receiver waits for, and allows only one receiver. */
@@ -52,42 +88,78 @@ record RivalRules(Deployed deployed) {
 
     private static Problem ambiguous(Model model, Rivals rivals) {
         Receiver first = rivals.first();
+        Receiver second = rivals.second();
+        boolean certain = rivals.certain();
+        String awaited = (first.plainMessage() ? "message " : "event ") + first.name();
+        String problem;
+        String fix = "Wait at one of them only, or set policy.cardinality to all.";
+        String parked = "every message";
+        if (first.equals(second)) {
+            problem = "Several tokens " + (certain ? "wait" : "may wait") + " here side by side for " + awaited
+                    + " and the same key.";
+            fix = "Give each token its own key, wait only once, or set policy.cardinality to all.";
+        } else {
+            problem = (certain ? "It waits" : "It may wait") + " side by side with " + second.id() + " for " + awaited;
+            if (first.correlation().equals(second.correlation())) {
+                problem += " and the same key.";
+            } else {
+                problem += ", and one key is a part of the other.";
+                parked += " for "
+                        + (first.correlation().size() > second.correlation().size() ? first : second).id();
+                fix = "Give both the same parameters with different values, or set policy.cardinality to all.";
+            }
+        }
         return model.origin()
                 .problem(
+                        certain ? Severity.ERROR : Severity.HINT,
                         Code.AMBIGUOUS_RECEIVERS,
                         first.id(),
-                        "It waits side by side with " + rivals.second().id() + " for "
-                                + (first.plainMessage() ? "message " : "event ") + first.name() + " and the same key.",
-                        "While both wait, every message is parked as AMBIGUOUS.",
-                        "Wait at one of them only, or set policy.cardinality to all.");
+                        problem,
+                        (certain ? "While both wait, " : "If that happens, ") + parked + " is parked as AMBIGUOUS.",
+                        fix);
     }
 
-    private Stream<Problem> earlyMessages(Element start, List<Element> ofEvent) {
+    /** Reports the first receiver of another model that a start event harms. */
+    private Stream<Problem> acrossModels(Element start, List<Element> ofEvent) {
         String event = start.receiver().name();
         List<Inbound> sources = deployed.sources(event, start.model());
-        List<Element> deprived = ofEvent.stream()
+        return ofEvent.stream()
                 .filter(other -> takesAllOf(start, other))
-                .filter(other -> deployed.sources(event, other.model()).stream()
-                        .anyMatch(channel -> sources.contains(channel) && reachesBoth(channel, start, other)))
-                .limit(1)
-                .toList();
-        return deprived.stream().map(other -> start.model()
-                .origin()
-                .problem(
-                        Code.START_TAKES_MESSAGES,
-                        start.receiver().id(),
-                        "It starts an instance for event " + event + ", which "
-                                + other.receiver().id() + " in " + other.model().name() + " waits for.",
-                        "A message that comes before that receiver waits is not buffered, and the receiver never gets it.",
-                        "Give the start event its own subscription, channel and event key."));
+                .flatMap(other -> deployed.sources(event, other.model()).stream()
+                        .filter(channel -> sources.contains(channel) && reachesBoth(channel, start, other))
+                        .flatMap(channel -> harm(start, other, channel)))
+                .limit(1);
+    }
+
+    private static Stream<Problem> harm(Element start, Element other, Inbound channel) {
+        String event = start.receiver().name();
+        String problem = "It starts an instance for event " + event + ", which "
+                + other.receiver().id() + " in " + other.model().name() + " waits for.";
+        Origin origin = start.model().origin();
+        if (channel.buffers(event) && other.receiver().role() != Role.AWAITS_REPLY) {
+            return Stream.of(origin.problem(
+                    Code.START_TAKES_MESSAGES,
+                    start.receiver().id(),
+                    problem,
+                    "A message that comes before that receiver waits is not buffered, and the receiver never gets it.",
+                    "Give the start event its own subscription, channel and event key."));
+        } else if (channel.config().policy(event).cardinality() == Cardinality.ONE) {
+            return Stream.of(origin.problem(
+                    Code.AMBIGUOUS_RECEIVERS,
+                    start.receiver().id(),
+                    problem,
+                    "The channel allows one receiver in total, so each of its messages is parked as AMBIGUOUS.",
+                    "Set policy.cardinality to onePerDefinition."));
+        }
+        return Stream.empty();
     }
 
     /** A start event's correlation values are constants. It takes all of a receiver's messages if the receiver has the same ones. */
     private static boolean takesAllOf(Element start, Element other) {
         Map<String, String> filter = start.receiver().correlation();
-        return other.receiver().role() == Role.WAITS
+        return other.receiver().role().waits()
                 && !other.model().name().equals(start.model().name())
-                && filter.values().stream().noneMatch(Expressions::isExpression)
+                && !start.receiver().readsVariables()
                 && other.receiver().correlation().entrySet().containsAll(filter.entrySet());
     }
 

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.modelcheck;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -8,9 +9,9 @@ import java.util.stream.Stream;
  *
  * @param channelKey as written: keys separated by commas, an expression, or empty
  * @param systemChannel whether it also passes the event to this engine's own receivers
- * @param inParameters the event fields that it fills
+ * @param inParameters the sources as written, by the event field that they fill
  */
-record Sender(String id, String eventType, String channelKey, boolean systemChannel, List<String> inParameters) {
+record Sender(String id, String eventType, String channelKey, boolean systemChannel, Map<String, String> inParameters) {
 
     /** Returns the keys of the channels; empty if an expression decides. Flowable does not trim them. */
     List<String> channelKeys() {

@@ -5,6 +5,8 @@ import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Outbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
+import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.flowable.eventregistry.model.EventPayload;
 
 /** Checks each task of a model that sends an event to Pub/Sub against the channels and the event's definition. */
 record SenderRules(Deployed deployed, Model model) {
@@ -43,7 +46,10 @@ record SenderRules(Deployed deployed, Model model) {
         }
         sender.channelKeys().forEach(key -> channel(sender, key, channels).ifPresent(problems::add));
         if (!problems.isEmpty()
-                || sender.channelKeys().stream().anyMatch(key -> channels.get(key) instanceof Outbound)) {
+                || sender.channelKeys().stream()
+                        .anyMatch(key -> channels.get(key) instanceof Outbound
+                                || deployed.outboundOfTenants(model, key).stream()
+                                        .anyMatch(Outbound.class::isInstance))) {
             problems.addAll(event(sender));
         }
         return problems.stream();
@@ -57,7 +63,11 @@ record SenderRules(Deployed deployed, Model model) {
 
     private Optional<Problem> channel(Sender sender, String key, Map<String, ChannelFile> channels) {
         ChannelFile channel = channels.get(key);
-        if (channel instanceof Inbound) {
+        List<ChannelFile> ofTenants =
+                channel == null || channel.inbound() ? deployed.outboundOfTenants(model, key) : List.of();
+        if (!ofTenants.isEmpty()) {
+            return onlyOfTenants(sender, ofTenants.get(0));
+        } else if (channel instanceof Inbound) {
             return Optional.of(model.origin()
                     .problem(
                             Code.UNKNOWN_CHANNEL,
@@ -86,6 +96,22 @@ record SenderRules(Deployed deployed, Model model) {
         return Optional.of(meant.isPresent() && !isUsed(meant.get()) ? problem : problem.until(FileKind.CHANNEL));
     }
 
+    private Optional<Problem> onlyOfTenants(Sender sender, ChannelFile channel) {
+        Origin file = channel.origin();
+        if (!(channel instanceof Outbound) || deployed.standsIn(model.origin(), file.tenantId())) {
+            return Optional.empty();
+        }
+        return Optional.of(model.origin()
+                .problem(
+                        Severity.HINT,
+                        Code.UNKNOWN_CHANNEL,
+                        sender.id(),
+                        "Channel " + file.key() + " is deployed only for tenants, such as " + file.tenantId()
+                                + ", but the model has no tenant.",
+                        "The send may fail: it works only in an instance that was started for such a tenant.",
+                        "If instances run without a tenant, deploy the channel without one."));
+    }
+
     /** A similar channel that nothing sends to shows a typo, and not a file that is still to come. */
     private boolean isUsed(String channelKey) {
         return deployed.models().stream()
@@ -98,8 +124,8 @@ record SenderRules(Deployed deployed, Model model) {
         if (Expressions.isExpression(key)) {
             return List.of();
         }
-        EventFile event = deployed.event(key, model.tenantId()).orElse(null);
-        if (event == null) {
+        List<EventFile> events = deployed.sentEvents(model, key);
+        if (events.isEmpty()) {
             return List.of(model.origin()
                     .problem(
                             Code.UNKNOWN_EVENT,
@@ -110,16 +136,65 @@ record SenderRules(Deployed deployed, Model model) {
                                     + "Correct eventType, or deploy the event's .event file.")
                     .until(FileKind.EVENT));
         }
-        return sender.inParameters().stream()
-                .filter(field -> !event.fields().contains(field))
-                .map(field -> model.origin()
-                        .problem(
-                                Code.UNKNOWN_FIELD,
-                                sender.id(),
-                                "An in parameter fills field " + field + ", which event " + key + " does not have.",
-                                "The message is sent without the value.",
-                                didYouMean(field, event.fields()) + "Correct its target, or add the field to "
-                                        + event.origin().file() + "."))
-                .toList();
+        List<Problem> problems = new ArrayList<>();
+        sender.inParameters().forEach((field, source) -> {
+            List<EventPayload> definitions = events.stream()
+                    .flatMap(event -> Stream.ofNullable(event.model().getPayload(field)))
+                    .toList();
+            if (definitions.isEmpty()) {
+                problems.add(unknownField(sender, field, events.get(0)));
+            } else if (!source.isEmpty() && !Expressions.isExpression(source)) {
+                constant(sender, field, source, definitions).ifPresent(problems::add);
+            }
+        });
+        return problems;
+    }
+
+    private Problem unknownField(Sender sender, String field, EventFile event) {
+        return model.origin()
+                .problem(
+                        Code.UNKNOWN_FIELD,
+                        sender.id(),
+                        "An in parameter fills field " + field + ", which event " + event.key() + " does not have.",
+                        "The message is sent without the value.",
+                        didYouMean(field, event.fields()) + "Correct its target, or add the field to "
+                                + event.origin().file() + ".");
+    }
+
+    private Optional<Problem> constant(Sender sender, String field, String source, List<EventPayload> definitions) {
+        String text = "An in parameter fills field " + field + " with the text \"" + source + "\"";
+        String fix = "Write source=\"${" + Expressions.bare(source) + "}\".";
+        Severity forgotten = Constants.forgottenExpression(field, source).orElse(null);
+        if (forgotten == Severity.ERROR) {
+            return constant(
+                    forgotten,
+                    sender,
+                    text + ", not with a variable.",
+                    "No message carries the variable's value.",
+                    fix);
+        } else if (definitions.stream()
+                .map(EventPayload::getType)
+                .allMatch(type -> Constants.isTyped(type) && FieldTypes.exact(type, source) == null)) {
+            return constant(
+                    Severity.ERROR,
+                    sender,
+                    text + ", which is no " + definitions.get(0).getType() + ".",
+                    "No message carries a value of the field's type.",
+                    "Correct the value or the field's type, or write an expression with ${...}.");
+        } else if (forgotten != null) {
+            return constant(
+                    forgotten,
+                    sender,
+                    text + ", which may be meant as a variable.",
+                    "If so, no message carries its value.",
+                    fix);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Problem> constant(
+            Severity severity, Sender sender, String problem, String consequence, String fix) {
+        return Optional.of(
+                model.origin().problem(severity, Code.CONSTANT_FIELD_VALUE, sender.id(), problem, consequence, fix));
     }
 }

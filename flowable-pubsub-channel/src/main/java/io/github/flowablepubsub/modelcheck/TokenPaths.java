@@ -2,146 +2,162 @@ package io.github.flowablepubsub.modelcheck;
 
 import static com.google.common.base.Strings.isNullOrEmpty;
 
+import io.github.flowablepubsub.support.BpmnElements;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
-import org.flowable.bpmn.model.EventGateway;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.Event;
 import org.flowable.bpmn.model.EventSubProcess;
-import org.flowable.bpmn.model.ExclusiveGateway;
 import org.flowable.bpmn.model.FlowElementsContainer;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Gateway;
+import org.flowable.bpmn.model.ImplementationType;
+import org.flowable.bpmn.model.InclusiveGateway;
+import org.flowable.bpmn.model.IntermediateCatchEvent;
+import org.flowable.bpmn.model.ManualTask;
 import org.flowable.bpmn.model.ParallelGateway;
+import org.flowable.bpmn.model.ReceiveTask;
+import org.flowable.bpmn.model.ScriptTask;
+import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.ServiceTask;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.bpmn.model.SubProcess;
+import org.flowable.bpmn.model.UserTask;
 
-/** Follows the sequence flows of a process, as far as the variables of one correlation key keep their values. */
+/** Tells how Flowable moves tokens through the elements of a process. */
 final class TokenPaths {
 
-    private final Set<String> variables;
-    private final Map<FlowNode, Set<FlowNode>> alwaysReached = new HashMap<>();
+    private TokenPaths() {}
 
-    TokenPaths(Set<String> variables) {
-        this.variables = variables;
-    }
-
-    /** Returns the nodes that a token passes from this one on, whatever the conditions are. It may miss some in a loop. */
-    Set<FlowNode> alwaysReached(FlowNode node) {
-        Set<FlowNode> known = alwaysReached.putIfAbsent(node, Set.of()); // the empty set ends a loop
-        if (known != null) {
-            return known;
-        }
-        Set<FlowNode> reached = waitingAt(node);
-        if (node instanceof EventGateway) {
-            reached.addAll(successors(node)); // an event gateway waits for all its events at once
-        } else if (!Assignments.mayChange(node, variables)) {
-            reached.addAll(alwaysAfter(node));
-        }
-        alwaysReached.put(node, reached);
-        return reached;
-    }
-
-    private Set<FlowNode> alwaysAfter(FlowNode node) {
-        List<FlowNode> taken = parallelSuccessors(node);
-        if (taken.isEmpty()) {
-            return onEachPath(successors(node));
-        }
-        Set<FlowNode> reached = new HashSet<>();
-        taken.forEach(next -> reached.addAll(alwaysReached(next)));
-        return reached;
-    }
-
-    private Set<FlowNode> onEachPath(List<FlowNode> alternatives) {
-        Set<FlowNode> common = new HashSet<>(alternatives.isEmpty() ? Set.of() : alwaysReached(alternatives.get(0)));
-        alternatives.forEach(alternative -> common.retainAll(alwaysReached(alternative)));
-        return common;
-    }
-
-    /** Returns the nodes that can hold a subscription while a token is at this one: itself, its boundary events and its content. */
-    Set<FlowNode> waitingAt(FlowNode node) {
-        Set<FlowNode> waiting = new HashSet<>();
-        if (Assignments.mayChangeOnEntry(node, variables)) {
-            return waiting;
-        }
-        waiting.add(node);
-        if (node instanceof Activity activity) {
-            waiting.addAll(activity.getBoundaryEvents());
-        }
-        if (node instanceof SubProcess subProcess) {
-            waiting.addAll(waitingInside(subProcess));
-        }
-        return waiting;
-    }
-
-    /** Returns the nodes of a process or sub-process that each of its runs subscribes or passes. */
-    Set<FlowNode> waitingInside(FlowElementsContainer scope) {
-        Set<FlowNode> waiting = onEachPath(starts(scope).toList());
-        waiting.addAll(eventSubProcessStarts(scope));
-        return waiting;
-    }
-
-    static List<FlowNode> eventSubProcessStarts(FlowElementsContainer scope) {
-        return scope.getFlowElements().stream()
-                .filter(EventSubProcess.class::isInstance)
-                .flatMap(eventSubProcess -> starts((EventSubProcess) eventSubProcess))
-                .toList();
-    }
-
-    private static Stream<FlowNode> starts(FlowElementsContainer scope) {
-        return scope.getFlowElements().stream()
-                .filter(StartEvent.class::isInstance)
-                .map(FlowNode.class::cast);
-    }
-
-    /** Returns the successors that each get a token when one leaves the node. */
-    static List<FlowNode> parallelSuccessors(FlowNode node) {
-        if (node instanceof ExclusiveGateway || node instanceof EventGateway) {
-            return List.of();
-        }
-        String defaultFlow = node instanceof Gateway gateway
-                ? gateway.getDefaultFlow()
-                : node instanceof Activity activity ? activity.getDefaultFlow() : null;
-        return targets(node.getOutgoingFlows().stream()
-                .filter(flow -> node instanceof ParallelGateway // it ignores conditions
-                        || (isNullOrEmpty(flow.getConditionExpression())
-                                && (defaultFlow == null || !defaultFlow.equals(flow.getId())))));
-    }
-
-    /** Returns the nodes that a token may reach from the first one, under some conditions, before it returns to the fork. */
-    static Set<FlowNode> everReached(FlowNode first, FlowNode fork) {
-        Set<FlowNode> reached = new HashSet<>();
-        Deque<FlowNode> open = new ArrayDeque<>(List.of(first));
+    /**
+     * Returns the nodes that tokens can reach from the roots, each after all that follow it, except in a loop. Not
+     * recursive, because a path can be thousands of nodes long.
+     */
+    static List<FlowNode> lastToFirst(List<FlowNode> roots) {
+        List<FlowNode> order = new ArrayList<>();
+        Set<FlowNode> seen = new HashSet<>();
+        Deque<FlowNode> path = new ArrayDeque<>();
+        Deque<Iterator<FlowNode>> open = new ArrayDeque<>(List.of(roots.iterator()));
         while (!open.isEmpty()) {
-            FlowNode node = open.pop();
-            if (!node.equals(fork) && reached.add(node)) {
-                open.addAll(successors(node));
-                if (node instanceof Activity activity) {
-                    open.addAll(activity.getBoundaryEvents());
+            if (open.element().hasNext()) {
+                FlowNode next = open.element().next();
+                if (seen.add(next)) {
+                    path.push(next);
+                    open.push(following(next).iterator());
                 }
-                if (node instanceof SubProcess subProcess) {
-                    open.addAll(starts(subProcess).toList());
-                    open.addAll(eventSubProcessStarts(subProcess));
+            } else {
+                open.pop();
+                if (!path.isEmpty()) {
+                    order.add(path.pop());
                 }
             }
         }
-        return reached;
+        return order;
     }
 
-    private static List<FlowNode> successors(FlowNode node) {
-        return targets(node.getOutgoingFlows().stream());
+    private static List<FlowNode> following(FlowNode node) {
+        List<FlowNode> next = new ArrayList<>();
+        flows(node).forEach(flow -> next.add(target(flow)));
+        if (node instanceof Activity activity) {
+            next.addAll(activity.getBoundaryEvents());
+        }
+        if (node instanceof SubProcess scope) {
+            next.addAll(starts(scope));
+            next.addAll(eventSubProcessStarts(scope));
+        }
+        return next;
     }
 
-    private static List<FlowNode> targets(Stream<SequenceFlow> flows) {
-        return flows.map(SequenceFlow::getTargetFlowElement)
-                .filter(FlowNode.class::isInstance)
-                .map(FlowNode.class::cast)
+    static List<SequenceFlow> flows(FlowNode node) {
+        return node.getOutgoingFlows().stream()
+                .filter(flow -> flow.getTargetFlowElement() instanceof FlowNode)
                 .toList();
+    }
+
+    static FlowNode target(SequenceFlow flow) {
+        return (FlowNode) flow.getTargetFlowElement();
+    }
+
+    static List<FlowNode> starts(FlowElementsContainer scope) {
+        return children(scope, StartEvent.class).map(FlowNode.class::cast).toList();
+    }
+
+    static List<FlowNode> eventSubProcessStarts(FlowElementsContainer scope) {
+        return children(scope, EventSubProcess.class)
+                .flatMap(eventSubProcess -> starts(eventSubProcess).stream())
+                .toList();
+    }
+
+    private static <T> Stream<T> children(FlowElementsContainer scope, Class<T> type) {
+        return scope.getFlowElements().stream().filter(type::isInstance).map(type::cast);
+    }
+
+    /** Returns whether each token that leaves a fork takes this flow. A parallel gateway ignores conditions. */
+    static boolean isAlwaysTaken(FlowNode fork, SequenceFlow flow) {
+        String defaultFlow = fork instanceof Gateway gateway
+                ? gateway.getDefaultFlow()
+                : fork instanceof Activity activity ? activity.getDefaultFlow() : null;
+        return fork instanceof ParallelGateway
+                || (isNullOrEmpty(flow.getConditionExpression())
+                        && isNullOrEmpty(flow.getSkipExpression())
+                        && (defaultFlow == null || !defaultFlow.equals(flow.getId())));
+    }
+
+    static boolean isJoin(FlowNode node) {
+        return (node instanceof ParallelGateway || node instanceof InclusiveGateway)
+                && node.getIncomingFlows().size() > 1;
+    }
+
+    /** Returns whether only a link event leads to the node, or nothing at all. */
+    static boolean isLinkTarget(FlowNode node) {
+        return node instanceof IntermediateCatchEvent event
+                && event.getIncomingFlows().isEmpty()
+                && event.getEventDefinitions().stream()
+                        .anyMatch(definition ->
+                                definition.getClass().getSimpleName().equals("LinkEventDefinition"));
+    }
+
+    /** Returns whether a boundary event or an event sub-process ends what it is attached to. */
+    static boolean interrupts(FlowNode event) {
+        return event instanceof BoundaryEvent boundary
+                ? boundary.isCancelActivity()
+                : event instanceof StartEvent start && start.isInterrupting();
+    }
+
+    /** Returns whether a token stays at the node until something from outside triggers it. */
+    static boolean isWaitState(FlowNode node) {
+        return node instanceof UserTask
+                || node instanceof ReceiveTask
+                || (node instanceof IntermediateCatchEvent && !isLinkTarget(node))
+                || (node instanceof ServiceTask task
+                        && (task.isTriggerable() || ServiceTask.EXTERNAL_WORKER_TASK.equals(task.getType())));
+    }
+
+    /** Returns whether a token passes a node that is no wait state by itself. A delegate may be a wait state of its own. */
+    static boolean isPassed(FlowNode node) {
+        return node instanceof Event
+                || node instanceof Gateway
+                || node instanceof ScriptTask
+                || node instanceof ManualTask
+                || node instanceof SendEventServiceTask
+                || (node instanceof ServiceTask task
+                        && ImplementationType.IMPLEMENTATION_TYPE_EXPRESSION.equals(task.getImplementationType()));
+    }
+
+    static boolean mayBeSkipped(FlowNode node) {
+        if (node instanceof ReceiveTask task) {
+            return BpmnElements.skipExpression(task) != null;
+        } else if (node instanceof UserTask task) {
+            return !isNullOrEmpty(task.getSkipExpression());
+        }
+        return node instanceof ServiceTask task && !isNullOrEmpty(task.getSkipExpression());
     }
 }

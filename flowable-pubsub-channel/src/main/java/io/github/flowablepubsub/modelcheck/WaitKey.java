@@ -1,36 +1,51 @@
 package io.github.flowablepubsub.modelcheck;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What a receiver waits for. Receivers with equal keys match the same messages, unless a variable changes between them. */
 record WaitKey(String name, boolean plainMessage, Map<String, String> correlation) {
+
+    /** An event has no more correlation parameters than this, which bounds the number of subsets. */
+    private static final int MAX_PARAMETERS = 10;
 
     /** Groups the waiting receivers by key, and returns the groups of several. Leaves out those whose key is not known from the model. */
     static List<List<Receiver>> shared(Iterable<Receiver> receivers) {
         Map<WaitKey, List<Receiver>> groups = new LinkedHashMap<>();
         for (Receiver receiver : receivers) {
-            if (receiver.role() == Receiver.Role.WAITS
-                    && !Expressions.isExpression(receiver.name())
-                    && receiver.correlation().values().stream().allMatch(Expressions::isSameForAllTokens)) {
+            if (isKnown(receiver)) {
                 groups.computeIfAbsent(of(receiver), key -> new ArrayList<>()).add(receiver);
             }
         }
         return groups.values().stream().filter(group -> group.size() > 1).toList();
     }
 
+    /** Returns whether the receiver waits, and the model says for what. */
+    static boolean isKnown(Receiver receiver) {
+        return receiver.role().waits()
+                && !Expressions.isExpression(receiver.name())
+                && receiver.correlation().values().stream().allMatch(Expressions::isSameForAllTokens);
+    }
+
     static WaitKey of(Receiver receiver) {
         return new WaitKey(receiver.name(), receiver.plainMessage(), receiver.correlation());
     }
 
-    /** Returns the variables that the correlation values read. */
-    Set<String> variables() {
-        return correlation.values().stream()
-                .flatMap(value -> Expressions.variable(value).stream())
-                .collect(Collectors.toSet());
+    /**
+     * Returns this key, and those with a part of its parameters: each matches all messages of this one. A key without
+     * parameters is not among them, because it yields to a correlated one.
+     */
+    List<WaitKey> withBroaderKeys() {
+        if (correlation.size() < 2 || correlation.size() > MAX_PARAMETERS) {
+            return List.of(this);
+        }
+        return Sets.powerSet(correlation.entrySet()).stream()
+                .filter(part -> !part.isEmpty())
+                .map(part -> new WaitKey(name, plainMessage, ImmutableMap.copyOf(part)))
+                .toList();
     }
 }

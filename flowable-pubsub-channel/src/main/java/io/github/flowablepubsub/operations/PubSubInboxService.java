@@ -88,19 +88,30 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Returns the findings of the model check as the log, health and the console report them. They follow a deployment on this node by
+     * Returns the errors of the model check as the log, health and the console report them. They follow a deployment on this node by
      * about 5 seconds, and one on another node within a minute. Empty if the check is off. Never blocks.
      */
     public List<ModelFinding> modelFindings() {
-        return modelCheck.findings();
+        return only(ModelFinding.Severity.ERROR, modelCheck.findings());
+    }
+
+    /** Returns the hints of the model check: its guesses, which stop nothing. They are as current as {@link #modelFindings}. Never blocks. */
+    public List<ModelFinding> modelHints() {
+        return only(ModelFinding.Severity.HINT, modelCheck.findings());
     }
 
     /**
-     * Checks now that the deployed channels, events and models fit together, and returns the findings that are not ignored. It takes the
+     * Checks now that the deployed channels, events and models fit together, and returns the errors that are not ignored. It takes the
      * deployment as complete, runs even if the check is off, and logs nothing.
      */
     public List<ModelFinding> checkModels() {
-        return modelCheck.checkNow();
+        return only(ModelFinding.Severity.ERROR, modelCheck.checkNow());
+    }
+
+    private static List<ModelFinding> only(ModelFinding.Severity severity, List<ModelFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.severity() == severity)
+                .toList();
     }
 
     /**

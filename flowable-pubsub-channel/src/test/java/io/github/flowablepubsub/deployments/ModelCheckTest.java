@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -213,6 +216,50 @@ class ModelCheckTest extends SharedShop {
             node.deployProcess(CORRECT).pubsub.start();
             assertThat(node.pubsub.isRunning()).isTrue();
         }
+    }
+
+    @Test
+    void aHintIsLoggedAtInfoAndStopsNothing() {
+        shop.deploy(PAYMENTS, PAID, order(waitFor("wait", "paid", BY_ORDER.replace("${orderId}", "defaultKey"))));
+        try (Node node = shop.node(settings -> settings.setModelCheckMode(ModelCheckMode.FAIL))) {
+            node.pubsub.start();
+
+            assertThat(node.pubsub.inbox().modelFindings()).isEmpty();
+            assertThat(node.pubsub.inbox().modelHints())
+                    .singleElement()
+                    .extracting(ModelFinding::severity)
+                    .isEqualTo(ModelFinding.Severity.HINT);
+            ModelAssertions.assertNoFindings(node.engine);
+        }
+        assertThat(warnings()).isEmpty();
+        assertThat(log.all())
+                .filteredOn(line -> line.startsWith("INFO Model hint"))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WARN", "FAIL"})
+    void aFailureOfTheCheckItselfIsOneWarning(ModelCheckMode mode) {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        AtomicBoolean broken = new AtomicBoolean(true);
+        BooleanSupplier overflows = () -> {
+            if (broken.get()) {
+                throw new StackOverflowError();
+            }
+            return false;
+        };
+        check = new ModelCheck(shop.configuration(), shop.registry(), overflows, mode, IgnoredFindings.NONE, () -> now);
+        check.checkAtStart();
+        pass(120);
+        assertThat(log.all())
+                .filteredOn(line -> line.startsWith("WARN"))
+                .singleElement()
+                .asString()
+                .contains("Can't check the models", "StackOverflowError");
+
+        broken.set(false);
+        pass(40);
+        assertThat(check.findings()).hasSize(1);
     }
 
     @Test

@@ -88,6 +88,29 @@ class CaseRulesTest {
     }
 
     @Test
+    void ignoredSettingsAndSentConstantsAreFound() {
+        String task = item("send") + "<task id='send' flowable:type='send-event'>"
+                + receives(
+                        "paid",
+                        "<flowable:channelKey>requests</flowable:channelKey>" + Snippets.in("orderId", "orderId"))
+                + "</task>";
+        String start = receives("paid", out("${amount}", "amount").replace("source", "sourceExpression"));
+
+        assertThat(found(start, task)).containsExactly("CONSTANT_FIELD_VALUE:send", "INEFFECTIVE_SETTING:claim");
+    }
+
+    @Test
+    void anOlderVersionIsAReceiverWhileAnInstanceRuns() {
+        String work = item("work") + "<humanTask id='work'/>";
+        found("", stage("<itemControl><manualActivationRule/></itemControl>", listener("wait", BY_ORDER)));
+        String instance = lab.startCase("claim", "SO-1");
+        assertThat(found("", work)).isEmpty();
+
+        lab.cases().terminateCaseInstance(instance);
+        assertThat(found("", work)).containsExactly("NO_RECEIVER:in-paid");
+    }
+
+    @Test
     void twoListenersAreAmbiguousOnlyIfBothListenAtOnce() {
         String inner = listener("right", BY_ORDER);
         String both = item("left") + "%s" + listener("left", BY_ORDER).replace(item("left"), "");

@@ -53,6 +53,7 @@ class DocumentedFindingsTest extends SharedShop {
             case UNKNOWN_CHANNEL ->
                 shop.deploy(order("<serviceTask id='send' flowable:type='send-event'>" + receives("paid", snippet)
                         + "</serviceTask>"));
+            case CONSTANT_FIELD_VALUE -> shop.deploy(order(Snippets.send("paid", "requests", snippet)));
             case AMBIGUOUS_RECEIVERS -> shop.deploy(payments, order(waitFor("ship") + waitFor("invoice") + snippet));
             case START_TAKES_MESSAGES -> shop.deploy(payments, waits, process("audit", snippet));
             default -> {

@@ -6,6 +6,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.detecting;
 import static io.github.flowablepubsub.modelcheck.Snippets.event;
 import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
 import static io.github.flowablepubsub.modelcheck.Snippets.flows;
+import static io.github.flowablepubsub.modelcheck.Snippets.in;
 import static io.github.flowablepubsub.modelcheck.Snippets.json;
 import static io.github.flowablepubsub.modelcheck.Snippets.order;
 import static io.github.flowablepubsub.modelcheck.Snippets.out;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +38,9 @@ class ModelRulesTest extends SharedShop {
     private static final String AVRO =
             ", 'deserializerType': 'avro', 'schema': {'resource': 'classpath:schemas/order.avsc'}";
     private static final String OUT = outbound("requests", "");
+    private static final String ORDERED = outbound("requests", ", 'orderingKey': {'eventField': 'orderId'}");
+    private static final String IN_EU = BY_ORDER + correlation("region", "EU");
+    private static final String AUDIT = process("audit", start("begin", "paid", ""));
     private static final String MESSAGE = "<messageEventDefinition messageRef='paymentMessage'/>";
     private static final String REGIONAL = json(
             """
@@ -59,12 +64,455 @@ class ModelRulesTest extends SharedShop {
     }
 
     @ParameterizedTest
-    @MethodSource({"parameters", "events", "sends", "options", "rivals", "starts", "plainMessages"})
+    @MethodSource({
+        "parameters",
+        "events",
+        "sends",
+        "options",
+        "rivals",
+        "sideBySide",
+        "starts",
+        "plainMessages",
+        "constants",
+        "settings"
+    })
     void findsExactlyWhatIsWrong(Case example) {
         shop.deploy(example.files().toArray(String[]::new));
 
         assertThat(String.join(" ", shop.found())).as("%s", shop.findings()).isEqualTo(example.found());
         assertThat(shop.findings().toString()).contains(example.says());
+    }
+
+    @ParameterizedTest
+    @MethodSource("guesses")
+    void aGuessIsOnlyAHint(Case example) {
+        shop.deploy(example.files().toArray(String[]::new));
+
+        assertThat(shop.findings()).isEmpty();
+        assertThat(shop.hints()).singleElement().satisfies(hint -> {
+            assertThat(hint.code() + ":" + hint.element()).isEqualTo(example.found());
+            assertThat(hint.toString()).contains(example.says());
+        });
+    }
+
+    static Stream<Case> guesses() {
+        String viaStep = FORK + TWO + flows("start fork left", "fork step right");
+        return Stream.of(
+                mayBeAmbiguous("behind a user task", viaStep + "<userTask id='step'/>"),
+                mayBeAmbiguous(
+                        "behind a worker",
+                        viaStep + "<serviceTask id='step' flowable:type='external-worker' flowable:topic='t'/>"),
+                mayBeAmbiguous(
+                        "behind a delegate",
+                        viaStep + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>"),
+                mayBeAmbiguous("behind another wait", viaStep + timer("step")),
+                mayBeAmbiguous(
+                        "behind a listener",
+                        viaStep + "<manualTask id='step'><extensionElements>"
+                                + "<flowable:executionListener event='end' delegateExpression='${bean}'/></extensionElements></manualTask>"),
+                mayBeAmbiguous(
+                        "a delegate that runs between them",
+                        FORK + TWO + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>"
+                                + flows("start fork left", "fork step", "fork right")),
+                mayBeAmbiguous(
+                        "after user tasks of a choice",
+                        FORK + TWO + "<exclusiveGateway id='choice'/><userTask id='a'/><userTask id='b'/>"
+                                + flows("start fork left", "fork choice ?a right", "choice ?b right")),
+                mayBeAmbiguous(
+                        "an event sub-process, and a form before the wait",
+                        waitFor("left") + "<userTask id='form'/>" + handler(BY_ORDER) + flows("start form left")),
+                finds(
+                        "instances of a collection",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "tokens may wait",
+                        PAYMENTS,
+                        PAID,
+                        order(task(
+                                        "left",
+                                        BY_ORDER,
+                                        "<multiInstanceLoopCharacteristics flowable:collection='${items}'/>")
+                                + flows("start left"))),
+                finds(
+                        "a broader key on another branch",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "every message for right",
+                        PAYMENTS,
+                        REGIONAL,
+                        order(FORK
+                                + waitFor("left")
+                                + waitFor("right", "paid", IN_EU)
+                                + flows("start fork left", "fork right"))),
+                finds(
+                        "a constant like its parameter",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "may be meant",
+                        PAYMENTS,
+                        REGIONAL,
+                        waitsIn("REGION")),
+                finds(
+                        "a sent text like an id",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "may be meant",
+                        OUT,
+                        PAID,
+                        order(send("paid", "requests", in("customerId", "amount")))),
+                finds(
+                        "a name from a web form",
+                        "INEFFECTIVE_OPTION:mapping.fields.amount",
+                        "Unless the body",
+                        fixed("paid", ", 'mapping': {'fields': {'amount': '/amounts[]'}}"),
+                        PAID,
+                        WAITS),
+                finds(
+                        "a related event that is discarded",
+                        "INEFFECTIVE_OPTION:policy.events.unpaid",
+                        "resembles paid",
+                        detecting(", 'policy': {'events': {'unpaid': {'parking': {'onNoMatch': 'discard'}}}}"),
+                        PAID,
+                        WAITS),
+                finds(
+                        "an ordering key that one of two tasks fills",
+                        "INEFFECTIVE_OPTION:orderingKey.eventField",
+                        "may be unintended",
+                        ORDERED,
+                        PAID,
+                        order(send("paid", "requests", in("${orderId}", "orderId"))),
+                        process("other", "<startEvent id='start'/>" + send("paid", "requests", ""))),
+                finds(
+                        "an event type on a user task",
+                        "INEFFECTIVE_SETTING:work",
+                        "probably",
+                        detecting(""),
+                        PAID,
+                        order("<userTask id='work'>" + receives("paid", "") + "</userTask>")));
+    }
+
+    private static Case mayBeAmbiguous(String name, String content) {
+        return finds(
+                name, "AMBIGUOUS_RECEIVERS:left", "may wait side by side with right", PAYMENTS, PAID, order(content));
+    }
+
+    private static String timer(String id) {
+        return "<intermediateCatchEvent id='" + id
+                + "'><timerEventDefinition><timeDuration>PT1H</timeDuration></timerEventDefinition></intermediateCatchEvent>";
+    }
+
+    private static String task(String id, String extensions, String loop) {
+        return "<receiveTask id='" + id + "'>" + receives("paid", extensions) + loop + "</receiveTask>";
+    }
+
+    private static String boundary(String id, String host, String extensions) {
+        return "<boundaryEvent id='" + id + "' attachedToRef='" + host + "'>" + receives("paid", extensions)
+                + "</boundaryEvent>";
+    }
+
+    private static String handler(String extensions) {
+        return "<subProcess id='handler' triggeredByEvent='true'>" + start("right", "paid", extensions)
+                + "</subProcess>";
+    }
+
+    private static String instances(int count, String attributes) {
+        return "<multiInstanceLoopCharacteristics " + attributes + "><loopCardinality>" + count
+                + "</loopCardinality></multiInstanceLoopCharacteristics>";
+    }
+
+    private static String waitsIn(String region) {
+        return order(waitFor("wait", "paid", BY_ORDER + correlation("region", region)));
+    }
+
+    static Stream<Case> sideBySide() {
+        String gateway = "<eventBasedGateway id='gateway'/>" + flows("start gateway left", "gateway right");
+        String scope = "<subProcess id='sub'>%s<startEvent id='inner'/>" + waitFor("left") + flows("inner left")
+                + "</subProcess>" + flows("start sub");
+        String both = FORK + flows("start fork left", "fork right");
+        String withoutParameters = json("{'key': 'paid'}");
+        return Stream.of(
+                ambiguous("an event-based gateway", TWO + gateway),
+                ambiguous(
+                        "a boundary event of a receive task",
+                        task("left", BY_ORDER, "") + boundary("right", "left", BY_ORDER) + flows("start left")),
+                ambiguous(
+                        "two boundary events",
+                        "<userTask id='work'/>" + boundary("left", "work", BY_ORDER)
+                                + boundary("right", "work", BY_ORDER) + flows("start work")),
+                ambiguous(
+                        "a boundary event of a sub-process", scope.formatted("") + boundary("right", "sub", BY_ORDER)),
+                ambiguous(
+                        "two event sub-processes",
+                        handler(BY_ORDER).replace("right", "left").replace("handler", "other") + handler(BY_ORDER)
+                                + "<userTask id='work'/>" + flows("start work")),
+                ambiguous(
+                        "an event sub-process and a later wait",
+                        waitFor("left") + timer("pause") + handler(BY_ORDER) + flows("start pause left")),
+                ambiguous(
+                        "an event sub-process and a conditional wait",
+                        waitFor("left") + "<exclusiveGateway id='choice'/><userTask id='work'/>" + handler(BY_ORDER)
+                                + flows("start choice ?left", "choice ?work")),
+                ambiguous("a key of several variables", (TWO + both).replace("${orderId}", "${shop}-${number}")),
+                ambiguous(
+                        "a delegate on a third branch",
+                        TWO + both + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>"
+                                + flows("fork step")),
+                manyTokens("parallel instances", task("left", BY_ORDER, instances(3, "")) + flows("start left")),
+                manyTokens("parallel instances of a sub-process", scope.formatted(instances(2, ""))),
+                manyTokens(
+                        "branches that merge without a join",
+                        FORK + waitFor("left") + "<manualTask id='step'/>"
+                                + flows("start fork left", "fork step left")),
+                unambiguous(
+                        "sequential instances",
+                        task("left", BY_ORDER, instances(3, "isSequential='true'")) + flows("start left")),
+                unambiguous("one instance", task("left", BY_ORDER, instances(1, "")) + flows("start left")),
+                unambiguous(
+                        "a key for each instance",
+                        task("left", correlation("orderId", "${orderId}-${loopCounter}"), instances(3, ""))
+                                + flows("start left")),
+                unambiguous(
+                        "a wait behind each event of a gateway",
+                        TWO + timer("a") + timer("b") + "<eventBasedGateway id='gateway'/>"
+                                + flows("start gateway a left", "gateway b right")),
+                unambiguous(
+                        "a wait behind an interrupting boundary event",
+                        waitFor("right")
+                                + task("left", BY_ORDER, "")
+                                + timer("late")
+                                        .replace("intermediateCatchEvent", "boundaryEvent")
+                                        .replace("id=", "attachedToRef='left' id=")
+                                + flows("start left", "late right")),
+                unambiguous(
+                        "a skip expression",
+                        (task("left", BY_ORDER, "") + task("right", BY_ORDER, ""))
+                                        .replace(" id=", " flowable:skipExpression='${skip}' id=")
+                                + both),
+                unambiguous(
+                        "a form on another branch, before a later wait",
+                        FORK + "<userTask id='form'/><subProcess id='sub'><startEvent id='inner'/>" + timer("pause")
+                                + waitFor("left") + flows("inner pause left") + "</subProcess>"
+                                + boundary("right", "sub", BY_ORDER) + flows("start fork sub", "fork form")),
+                finds(
+                        "a broader key at a gateway",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "every message for right",
+                        PAYMENTS,
+                        REGIONAL,
+                        order(waitFor("left") + waitFor("right", "paid", IN_EU) + gateway)),
+                finds(
+                        "a broader key under a boundary event",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "every message for right",
+                        PAYMENTS,
+                        REGIONAL,
+                        order(task("left", BY_ORDER, "") + boundary("right", "left", IN_EU) + flows("start left"))),
+                accepts(
+                        "different constants at a gateway",
+                        PAYMENTS,
+                        REGIONAL,
+                        order(waitFor("left", "paid", IN_EU.replace("EU", "US"))
+                                + waitFor("right", "paid", IN_EU)
+                                + gateway)),
+                finds(
+                        "two start events",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "with right",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("left", "paid", "") + start("right", "paid", ""))),
+                finds(
+                        "a start event and a wait",
+                        "AMBIGUOUS_RECEIVERS:left",
+                        "with right",
+                        PAYMENTS,
+                        withoutParameters,
+                        process(
+                                "order",
+                                start("left", "paid", "") + waitFor("right", "paid", "") + flows("left right"))),
+                accepts(
+                        "a start event and a correlated wait",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("left", "paid", "") + waitFor("right") + flows("left right"))),
+                accepts(
+                        "start events with different constants",
+                        PAYMENTS,
+                        REGIONAL,
+                        process(
+                                "order",
+                                start("left", "paid", correlation("region", "EU"))
+                                        + start("right", "paid", correlation("region", "US")))));
+    }
+
+    private static Case manyTokens(String name, String content) {
+        return finds(name, "AMBIGUOUS_RECEIVERS:left", "Several tokens wait", PAYMENTS, PAID, order(content));
+    }
+
+    static Stream<Case> constants() {
+        return Stream.of(
+                finds(
+                        "a constant alone",
+                        "MISSING_CORRELATION:wait",
+                        "also has orderId",
+                        PAYMENTS,
+                        REGIONAL,
+                        waits("region", "EU")),
+                accepts("a constant alone in a broadcast", fixed("paid", ALL), REGIONAL, waits("region", "EU")),
+                accepts(
+                        "a country that reads like an id",
+                        PAYMENTS,
+                        REGIONAL.replace("region", "countryKey"),
+                        waitsIn("no").replace("region", "countryKey")),
+                finds(
+                        "a text for an integer",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "type integer",
+                        PAYMENTS,
+                        regionOfType("integer"),
+                        waitsIn("EU")),
+                finds(
+                        "a leading zero",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "value=\"7\"",
+                        PAYMENTS,
+                        regionOfType("long"),
+                        waitsIn("07")),
+                finds(
+                        "a double without a fraction",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "value=\"7.0\"",
+                        PAYMENTS,
+                        regionOfType("double"),
+                        waitsIn("7")),
+                finds(
+                        "a boolean in capitals",
+                        "CONSTANT_CORRELATION_VALUE:wait",
+                        "value=\"true\"",
+                        PAYMENTS,
+                        regionOfType("boolean"),
+                        waitsIn("TRUE")),
+                accepts("an integer", PAYMENTS, regionOfType("integer"), waitsIn("7")),
+                finds(
+                        "a field's name is sent",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "source=\"${orderId}\"",
+                        OUT,
+                        PAID,
+                        order(send("paid", "requests", in("orderId", "orderId")))),
+                finds(
+                        "another variable's name is sent",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "source=\"${orderNumber}\"",
+                        OUT,
+                        PAID,
+                        order(send(
+                                "paid",
+                                "requests",
+                                in("orderNumber", "orderId").replace("source", "sourceExpression")))),
+                finds(
+                        "a text is sent as an integer",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "no integer",
+                        OUT,
+                        regionOfType("integer"),
+                        order(send("paid", "requests", in("zone", "region")))),
+                accepts("a real constant is sent", OUT, REGIONAL, order(send("paid", "requests", in("EU", "region")))));
+    }
+
+    private static String regionOfType(String type) {
+        return REGIONAL.replace("\"region\", \"type\": \"string", "\"region\", \"type\": \"" + type);
+    }
+
+    static Stream<Case> settings() {
+        String reply = "<flowable:triggerEventType>paid</flowable:triggerEventType>"
+                + BY_ORDER.replace(":event", ":triggerEvent");
+        String byExpression = out("${amount}", "amount").replace("source", "sourceExpression");
+        return Stream.of(
+                ignored(
+                        "a reply without triggerable",
+                        "send",
+                        "runs on without the reply",
+                        order(send("paid", "requests", reply))),
+                ignored(
+                        "sourceExpression",
+                        "wait",
+                        "set to null",
+                        order(waitFor("wait", "paid", BY_ORDER + byExpression))),
+                ignored(
+                        "sourceExpression of a reply",
+                        "send",
+                        "set to null",
+                        order(triggerable(send("paid", "requests", reply + byExpression)))),
+                ignored(
+                        "targetExpression",
+                        "wait",
+                        "not copied",
+                        order(waitFor(
+                                "wait",
+                                "paid",
+                                BY_ORDER + out("amount", "${name}").replace("target", "targetExpression")))),
+                ignored(
+                        "eventType as an attribute",
+                        "wait",
+                        "<flowable:eventType>paid<",
+                        order("<receiveTask id='wait' flowable:eventType='paid'/>")),
+                ignored(
+                        "a misspelt unique start",
+                        "begin",
+                        "Did you mean storeAsUniqueReferenceId?",
+                        process("order", start("begin", "paid", startWith("storeAsUniqueReference")))),
+                accepts(
+                        "a modeler's word for the default start",
+                        PAYMENTS,
+                        PAID,
+                        process("order", start("begin", "paid", startWith("startNewInstance")))),
+                accepts(
+                        "a setting for another channel type's event",
+                        PAYMENTS,
+                        PAID,
+                        event("shipped"),
+                        order(waitFor("wait") + waitFor("other", "shipped", byExpression))),
+                finds(
+                        "a unique start without a key",
+                        "INEFFECTIVE_SETTING:begin",
+                        "to be unique by",
+                        PAYMENTS,
+                        json("{'key': 'paid'}"),
+                        process("order", start("begin", "paid", startWith("storeAsUniqueReferenceId")))),
+                finds(
+                        "an ordering key that no task fills",
+                        "INEFFECTIVE_OPTION:orderingKey.eventField",
+                        "nor does any other",
+                        ORDERED,
+                        PAID,
+                        order(send("paid", "requests", ""))),
+                accepts(
+                        "a start event beside a reply",
+                        PAYMENTS,
+                        OUT,
+                        PAID,
+                        order(triggerable(send("paid", "requests", reply))),
+                        AUDIT),
+                accepts(
+                        "a start event on a channel that buffers nothing",
+                        fixed("paid", ", 'policy': {'buffer': {'timeToLive': 'PT0S'}}"),
+                        PAID,
+                        WAITS,
+                        AUDIT),
+                finds(
+                        "a start event beside a reply, and one receiver in total",
+                        "AMBIGUOUS_RECEIVERS:begin",
+                        "one receiver in total",
+                        fixed("paid", ", 'policy': {'cardinality': 'one'}"),
+                        OUT,
+                        PAID,
+                        order(triggerable(send("paid", "requests", reply))),
+                        AUDIT));
+    }
+
+    private static Case ignored(String name, String element, String says, String model) {
+        return finds(name, "INEFFECTIVE_SETTING:" + element, says, detecting(""), OUT, PAID, model);
+    }
+
+    private static String triggerable(String send) {
+        return send.replace("'send-event'", "'send-event' flowable:triggerable='true'");
     }
 
     static Stream<Case> parameters() {
@@ -75,8 +523,7 @@ class ModelRulesTest extends SharedShop {
                 + "</boundaryEvent></subProcess>"
                 + "<subProcess id='handler' triggeredByEvent='true'>" + start("handlerStart", "paid", "")
                 + "</subProcess></subProcess>");
-        String request =
-                send("paid", "requests", "").replace("'send-event'", "'send-event' flowable:triggerable='true'");
+        String request = triggerable(send("paid", "requests", ""));
         return Stream.of(
                 accepts("a correct model", PAYMENTS, PAID, WAITS),
                 finds(
@@ -178,8 +625,8 @@ class ModelRulesTest extends SharedShop {
                         PAYMENTS,
                         PAID,
                         waits("orderId", "")),
-                accepts("a real constant", PAYMENTS, REGIONAL, waits("region", "EU")),
-                accepts("a constant in camel case", PAYMENTS, REGIONAL, waits("region", "northAmerica")),
+                accepts("a real constant", PAYMENTS, REGIONAL, waitsIn("EU")),
+                accepts("a constant in camel case", PAYMENTS, REGIONAL, waitsIn("northAmerica")),
                 accepts("a constant id", PAYMENTS, PAID, waits("orderId", "SO-1")),
                 finds(
                         "an expression in a start event",
@@ -331,9 +778,9 @@ class ModelRulesTest extends SharedShop {
                         order(send("paid", "requests", ""))),
                 accepts(
                         "an ordering key that the event has",
-                        outbound("requests", ", 'orderingKey': {'eventField': 'orderId'}"),
+                        ORDERED,
                         PAID,
-                        order(send("paid", "requests", ""))));
+                        order(send("paid", "requests", in("${orderId}", "orderId")))));
     }
 
     static Stream<Case> options() {
@@ -440,7 +887,10 @@ class ModelRulesTest extends SharedShop {
         return Stream.of(
                 ambiguous("parallel branches", FORK + TWO + both),
                 ambiguous("branches without a gateway", TWO + flows("start left", "start right")),
-                ambiguous("behind a user task", FORK + TWO + "<userTask id='step'/>" + viaStep),
+                ambiguous(
+                        "behind an expression",
+                        FORK + TWO + "<serviceTask id='step' flowable:expression='${mailer.send(orderId)}'/>"
+                                + viaStep),
                 ambiguous(
                         "another spelling",
                         FORK
@@ -461,7 +911,7 @@ class ModelRulesTest extends SharedShop {
                                 + start("right", "paid", BY_ORDER) + "</subProcess>" + flows("start left")),
                 ambiguous(
                         "after a choice has merged",
-                        FORK + TWO + choice + "<userTask id='a'/><userTask id='b'/>"
+                        FORK + TWO + choice + "<manualTask id='a'/><manualTask id='b'/>"
                                 + flows("start fork left", "fork choice ?a right", "choice ?b right")),
                 ambiguous(
                         "in a loop",
@@ -619,6 +1069,17 @@ class ModelRulesTest extends SharedShop {
         shop.node.engine.getRuntimeService().startProcessInstanceByKey("order", Map.of("orderId", "SO-1"));
 
         assertThat(shop.deploy(order("")).found()).isEmpty();
+    }
+
+    @Test
+    void anOlderVersionIsAReceiverWhileAnInstanceHasYetToReachItsWait() {
+        shop.deploy(PAYMENTS, PAID, order("<userTask id='work'/>" + waitFor("wait") + flows("start work wait")));
+        RuntimeService runtime = shop.node.engine.getRuntimeService();
+        String instance = runtime.startProcessInstanceByKey("order").getId();
+        assertThat(shop.deploy(order("")).found()).isEmpty();
+
+        runtime.deleteProcessInstance(instance, "cancelled");
+        assertThat(shop.found()).containsExactly("NO_RECEIVER:in-paid");
     }
 
     @Test

@@ -199,6 +199,19 @@ class ModelScopeTest {
     }
 
     @Test
+    void tenantsThatShareAProcessHaveTheirOwnOutboundChannelsAndEvents() {
+        shop.deploy(order(send("paid", "requests", "")), outbound("audit", ""))
+                .deployFor("a", outbound("requests", ""), PAID)
+                .deployFor("b", outbound("requests", ""), PAID);
+        assertThat(shop.found()).isEmpty();
+        assertThat(shop.hints()).singleElement().asString().contains("UNKNOWN_CHANNEL", "only for tenants");
+
+        shop.registry().setFallbackToDefaultTenant(true);
+        assertThat(shop.found()).isEmpty();
+        assertThat(shop.hints()).isEmpty();
+    }
+
+    @Test
     void aTenantCannotSendToAnotherTenantsChannel() {
         shop.deployFor("a", outbound("requests", ""), PAID)
                 .deployFor("b", outbound("audit", ""), PAID, order(send("paid", "requests", "")));

@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.modelcheck;
 
+import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
@@ -79,6 +81,20 @@ public final class Shop implements AutoCloseable {
     public List<String> found() {
         return findings().stream()
                 .map(finding -> finding.code() + ":" + finding.element())
+                .toList();
+    }
+
+    /** Returns the hints, which {@link #findings} leaves out. */
+    public List<ModelFinding> hints() {
+        ModelCheck check = new ModelCheck(
+                configuration(),
+                registry(),
+                () -> false,
+                ModelCheckMode.WARN,
+                IgnoredFindings.NONE,
+                InstantSource.system());
+        return check.checkNow().stream()
+                .filter(finding -> finding.severity() == ModelFinding.Severity.HINT)
                 .toList();
     }
 

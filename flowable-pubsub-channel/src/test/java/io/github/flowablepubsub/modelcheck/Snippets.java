@@ -45,6 +45,10 @@ public final class Snippets {
         return "<flowable:eventOutParameter source='%s' target='%s'/>".formatted(source, target);
     }
 
+    static String in(String source, String target) {
+        return "<flowable:eventInParameter source='%s' target='%s'/>".formatted(source, target);
+    }
+
     static String receives(String event, String extensions) {
         return "<extensionElements><flowable:eventType>%s</flowable:eventType>%s</extensionElements>"
                 .formatted(event, extensions);

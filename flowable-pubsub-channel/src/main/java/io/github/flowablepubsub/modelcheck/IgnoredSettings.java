@@ -1,0 +1,159 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static com.google.common.base.Strings.isNullOrEmpty;
+import static com.google.common.base.Strings.nullToEmpty;
+
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
+import io.github.flowablepubsub.support.BpmnElements;
+import io.github.flowablepubsub.support.NearMiss;
+import java.util.ArrayList;
+import java.util.List;
+import org.flowable.bpmn.model.ExtensionAttribute;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.IOParameter;
+import org.flowable.bpmn.model.SendEventServiceTask;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the settings of one element that Flowable ignores without a word. */
+final class IgnoredSettings {
+
+    /** The settings that Flowable reads only from extension elements. */
+    private static final List<String> ELEMENTS =
+            List.of("eventType", "triggerEventType", "channelKey", Extensions.START_CONFIGURATION);
+
+    private static final List<String> START_CONFIGURATIONS = List.of(Receiver.Role.UNIQUE, Receiver.Role.MANUAL);
+
+    private final String element;
+    private final String eventType;
+    private final List<IgnoredSetting> found = new ArrayList<>();
+
+    private IgnoredSettings(String element, @Nullable String eventType) {
+        this.element = nullToEmpty(element);
+        this.eventType = nullToEmpty(eventType);
+    }
+
+    /** Checks an element of a case. */
+    static List<IgnoredSetting> of(String element, String eventType, Extensions extensions) {
+        IgnoredSettings settings = new IgnoredSettings(element, eventType);
+        settings.extensions(extensions);
+        return settings.found;
+    }
+
+    /**
+     * Checks a node of a process.
+     *
+     * @param receiver null if the node receives nothing
+     */
+    static List<IgnoredSetting> of(FlowNode node, @Nullable Receiver receiver) {
+        String declared = BpmnElements.eventType(node);
+        String eventType = declared == null ? attribute(node, "eventType") : declared;
+        if (eventType == null) {
+            return List.of();
+        }
+        IgnoredSettings settings = new IgnoredSettings(node.getId(), eventType);
+        Extensions extensions = BpmnModels.extensions(node);
+        for (String name : ELEMENTS) {
+            String value = attribute(node, name);
+            if (value != null && (name.equals("eventType") ? declared == null : !extensions.has(name))) {
+                settings.asAttribute(name, value, receiver != null && receiver.plainMessage());
+            }
+        }
+        if (node instanceof SendEventServiceTask task) {
+            settings.sendTask(task, extensions);
+        } else if (receiver != null && !receiver.plainMessage()) {
+            settings.extensions(extensions);
+        } else if (declared != null) {
+            settings.add(
+                    Severity.HINT,
+                    "Flowable does not seem to read eventType on this kind of element, or beside an event definition.",
+                    "It probably neither receives nor sends event " + eventType + ".",
+                    "Use a catch event without an event definition, a receive task or a send-event task.");
+        }
+        return settings.found;
+    }
+
+    private static @Nullable String attribute(FlowNode node, String name) {
+        return node.getAttributes().getOrDefault(name, List.of()).stream()
+                .filter(attribute -> attribute.getNamespace() == null
+                        || attribute.getNamespace().matches("(http://(flowable|activiti)\\.org/bpmn)?"))
+                .map(ExtensionAttribute::getValue)
+                .filter(value -> !isNullOrEmpty(value))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void asAttribute(String name, String value, boolean worksWithout) {
+        add(
+                worksWithout ? Severity.HINT : Severity.ERROR,
+                "Flowable ignores " + name + " as an attribute.",
+                worksWithout ? "It may be a leftover." : "The element works as if it had no " + name + ".",
+                "Write <flowable:" + name + ">" + value + "</flowable:" + name + "> inside <extensionElements>.");
+    }
+
+    private void sendTask(SendEventServiceTask task, Extensions extensions) {
+        String reply = isNullOrEmpty(task.getTriggerEventType()) ? eventType : task.getTriggerEventType();
+        if (!task.isTriggerable()
+                && (!isNullOrEmpty(task.getTriggerEventType()) || extensions.has("triggerEventCorrelationParameter"))) {
+            found.add(new IgnoredSetting(
+                    element,
+                    reply,
+                    Severity.ERROR,
+                    "It names a reply, but is not triggerable.",
+                    "The process runs on without the reply.",
+                    "Add flowable:triggerable=\"true\" to the task, or remove its triggerEvent settings."));
+        }
+        task.getEventInParameters().forEach(in -> target("in", in.getTarget(), in.getTargetExpression()));
+        for (IOParameter out : task.isTriggerable() ? task.getEventOutParameters() : List.<IOParameter>of()) {
+            outSource(out.getSource(), out.getSourceExpression());
+            target("out", out.getTarget(), out.getTargetExpression());
+        }
+    }
+
+    private void extensions(Extensions extensions) {
+        for (Extensions.Element in : extensions.byName().apply("eventInParameter")) {
+            target("in", in.attribute().apply("target"), in.attribute().apply("targetExpression"));
+        }
+        for (Extensions.Element out : extensions.byName().apply("eventOutParameter")) {
+            outSource(out.attribute().apply("source"), out.attribute().apply("sourceExpression"));
+            target("out", out.attribute().apply("target"), out.attribute().apply("targetExpression"));
+        }
+        startConfiguration(extensions.text(Extensions.START_CONFIGURATION));
+    }
+
+    private void outSource(@Nullable String source, @Nullable String expression) {
+        if (isNullOrEmpty(source) && !isNullOrEmpty(expression)) {
+            add(
+                    Severity.ERROR,
+                    "Flowable ignores sourceExpression=\"" + expression + "\" on an out parameter.",
+                    "The variable is set to null.",
+                    "Write source with the name of one of the event's fields.");
+        }
+    }
+
+    private void target(String direction, @Nullable String target, @Nullable String expression) {
+        if (isNullOrEmpty(target) && !isNullOrEmpty(expression)) {
+            add(
+                    Severity.ERROR,
+                    "Flowable ignores targetExpression=\"" + expression + "\" on an " + direction + " parameter.",
+                    "The value is not copied.",
+                    "Write target with a plain name.");
+        }
+    }
+
+    /** Any other value means the default, for which a modeler may write a word of its own, such as {@code startNewInstance}. */
+    private void startConfiguration(String value) {
+        String meant = NearMiss.closest(value, START_CONFIGURATIONS)
+                .orElse(value.matches("(?is).*unique.*") ? Receiver.Role.UNIQUE : value);
+        if (!meant.equals(value)) {
+            add(
+                    NearMiss.closest(value, START_CONFIGURATIONS).isPresent() ? Severity.ERROR : Severity.HINT,
+                    "Flowable does not know the " + Extensions.START_CONFIGURATION + " \"" + value + "\".",
+                    "Each message starts an instance.",
+                    "Did you mean " + meant + "?");
+        }
+    }
+
+    private void add(Severity severity, String problem, String consequence, String fix) {
+        found.add(new IgnoredSetting(element, eventType, severity, problem, consequence, fix));
+    }
+}

@@ -1,0 +1,139 @@
+package io.github.flowablepubsub.modelcheck;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * What lies ahead of a token at one place of a process. Immutable, and of bounded size, so that each operation takes
+ * constant time per part.
+ *
+ * @param waits the subscriptions that it may create, one for each key
+ * @param changesAtOnce the {@linkplain Assignments variables} that it may change before it first waits
+ * @param changesEver the variables that it may change at all
+ * @param stops whether it certainly comes to a wait state
+ */
+record Outlook(List<Wait> waits, long changesAtOnce, long changesEver, boolean stops) {
+
+    /** The end of a path. */
+    static final Outlook NOTHING = new Outlook(List.of(), 0, 0, false);
+
+    /** A path that is not followed. */
+    static final Outlook UNKNOWN = new Outlook(List.of(), Assignments.ANY, Assignments.ANY, false);
+
+    /** The most keys to look ahead. Those further away are dropped, which can only hide a finding. */
+    private static final int MAX_WAITS = 64;
+
+    /**
+     * A subscription that lies ahead.
+     *
+     * @param affectedBy the changes that may give its key another value
+     * @param always whether it is created whatever the conditions are
+     * @param atOnce whether it is created without any input from outside, and then stays
+     * @param keyKept whether nothing on the way can change its key
+     */
+    record Wait(Receiver receiver, WaitKey key, long affectedBy, boolean always, boolean atOnce, boolean keyKept) {
+
+        boolean isCertain() {
+            return always && atOnce && keyKept;
+        }
+
+        private Wait limitedTo(boolean always, boolean atOnce, boolean keyKept) {
+            return new Wait(
+                    receiver, key, affectedBy, this.always && always, this.atOnce && atOnce, this.keyKept && keyKept);
+        }
+
+        private int doubt() {
+            return (always ? 0 : 4) + (keyKept ? 0 : 2) + (atOnce ? 0 : 1);
+        }
+    }
+
+    /** Returns the outlook of tokens that take all the parts at the same time. */
+    static Outlook together(List<Outlook> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        Map<WaitKey, Wait> waits = new LinkedHashMap<>();
+        long atOnce = 0;
+        long ever = 0;
+        for (Outlook part : parts) {
+            part.waits.forEach(wait -> waits.merge(wait.key, wait, (a, b) -> b.doubt() < a.doubt() ? b : a));
+            atOnce |= part.changesAtOnce;
+            ever |= part.changesEver;
+        }
+        return new Outlook(nearest(waits), atOnce, ever, parts.stream().anyMatch(Outlook::stops));
+    }
+
+    /** Returns the outlook of a token that takes one of the parts. */
+    static Outlook either(List<Outlook> parts) {
+        if (parts.size() < 2) {
+            return parts.isEmpty() ? NOTHING : parts.get(0);
+        }
+        Map<WaitKey, Wait> waits = new LinkedHashMap<>();
+        Map<WaitKey, Integer> paths = new HashMap<>();
+        for (Outlook part : parts) {
+            for (Wait wait : part.waits) {
+                waits.merge(wait.key, wait, (a, b) -> a.limitedTo(b.always, b.atOnce, b.keyKept));
+                paths.merge(wait.key, 1, Integer::sum);
+            }
+        }
+        waits.replaceAll((key, wait) -> wait.limitedTo(paths.getOrDefault(key, 0) == parts.size(), true, true));
+        Outlook all = together(parts);
+        return new Outlook(
+                nearest(waits),
+                all.changesAtOnce,
+                all.changesEver,
+                parts.stream().allMatch(Outlook::stops));
+    }
+
+    private static List<Wait> nearest(Map<WaitKey, Wait> waits) {
+        return waits.values().stream()
+                .sorted(Comparator.comparingInt(Wait::doubt))
+                .limit(MAX_WAITS)
+                .toList();
+    }
+
+    /** Returns the outlook from before a step that makes these changes. A key that it assigns by name is another key. */
+    Outlook after(long changes) {
+        if (changes == 0) {
+            return this;
+        }
+        List<Wait> kept = waits.stream()
+                .filter(wait -> (wait.affectedBy & changes & Assignments.NAMED) == 0)
+                .map(wait -> wait.limitedTo(true, true, (wait.affectedBy & changes) == 0))
+                .toList();
+        return new Outlook(kept, changesAtOnce | changes, changesEver | changes, stops);
+    }
+
+    /** Returns the outlook from before a wait state. */
+    Outlook afterWaiting() {
+        return new Outlook(later().waits, 0, changesEver, true);
+    }
+
+    /** Returns the outlook from before a step that may or may not wait. */
+    Outlook later() {
+        return new Outlook(map(wait -> wait.limitedTo(true, false, true)), changesAtOnce, changesEver, stops);
+    }
+
+    /** Returns the outlook from before a condition. */
+    Outlook optional() {
+        return new Outlook(map(wait -> wait.limitedTo(false, true, true)), changesAtOnce, changesEver, false);
+    }
+
+    Outlook only(Predicate<Wait> wanted) {
+        return new Outlook(waits.stream().filter(wanted).toList(), changesAtOnce, changesEver, stops);
+    }
+
+    Map<WaitKey, Wait> byKey() {
+        return waits.stream().collect(Collectors.toMap(Wait::key, wait -> wait, (one, other) -> one));
+    }
+
+    private List<Wait> map(UnaryOperator<Wait> change) {
+        return waits.stream().map(change).toList();
+    }
+}

@@ -1,0 +1,14 @@
+package io.github.flowablepubsub.modelcheck;
+
+/**
+ * Two subscriptions of one definition that match the same message.
+ *
+ * @param second equal to the first if several tokens wait at one element
+ * @param certain whether the model proves that both exist together, with the same values
+ */
+record Rivals(Receiver first, Receiver second, boolean certain) {
+
+    Rivals swapped() {
+        return new Rivals(/* first= */ second, /* second= */ first, certain);
+    }
+}

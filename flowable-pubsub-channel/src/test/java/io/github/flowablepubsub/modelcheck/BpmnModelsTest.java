@@ -1,0 +1,87 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.flowable.bpmn.model.EventDefinition;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.IntermediateCatchEvent;
+import org.flowable.bpmn.model.ManualTask;
+import org.flowable.bpmn.model.MessageEventDefinition;
+import org.flowable.bpmn.model.ParallelGateway;
+import org.flowable.bpmn.model.Process;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.StartEvent;
+import org.junit.jupiter.api.Test;
+
+/** Processes that are built in Java: too large to deploy quickly, or in a form that only a later Flowable parses to. */
+public class BpmnModelsTest {
+
+    private final Process process = new Process();
+
+    /** Has the name and the getter of the class that Flowable 8.1 makes of {@code flowable:eventType}. */
+    public static class EventRegistryEventDefinition extends EventDefinition {
+        public String getEventDefinitionKey() {
+            return "paid";
+        }
+
+        @Override
+        public EventDefinition clone() {
+            return new EventRegistryEventDefinition();
+        }
+    }
+
+    @Test
+    void anEventDefinitionOfTheEventRegistryIsAReceiver() {
+        StartEvent start = add("start", new StartEvent(), null);
+        start.addEventDefinition(new EventRegistryEventDefinition());
+        add("wait", new IntermediateCatchEvent(), start).addEventDefinition(new EventRegistryEventDefinition());
+
+        assertThat(model().receivers()).extracting(Receiver::id).containsExactly("start", "wait");
+        assertThat(model().receivers()).allMatch(receiver -> receiver.mayReceive("paid", false));
+    }
+
+    @Test
+    void aLongChainIsFollowedToItsEnd() {
+        FlowNode last = add("fork", new ParallelGateway(), add("start", new StartEvent(), null));
+        waitAfter("left", last);
+        for (int i = 0; i < 20_000; i++) {
+            last = add("task" + i, new ManualTask(), last);
+        }
+        waitAfter("right", last);
+
+        assertThat(model().rivals()).singleElement().matches(Rivals::certain);
+    }
+
+    @Test
+    void aWideForkHasNoMorePairsThanBranches() {
+        FlowNode fork = add("fork", new ParallelGateway(), add("start", new StartEvent(), null));
+        for (int i = 0; i < 200; i++) {
+            waitAfter("wait" + i, add("task" + i, new ManualTask(), fork));
+        }
+
+        assertThat(model().rivals()).hasSize(199);
+    }
+
+    private Model model() {
+        return BpmnModels.of(new Origin("order.bpmn", "", "order"), process);
+    }
+
+    private void waitAfter(String id, FlowNode previous) {
+        MessageEventDefinition message = new MessageEventDefinition();
+        message.setMessageRef("Payment");
+        add(id, new IntermediateCatchEvent(), previous).addEventDefinition(message);
+    }
+
+    private <T extends FlowNode> T add(String id, T node, FlowNode previous) {
+        node.setId(id);
+        process.addFlowElement(node);
+        if (previous != null) {
+            SequenceFlow flow = new SequenceFlow(previous.getId(), id);
+            flow.setTargetFlowElement(node);
+            previous.getOutgoingFlows().add(flow);
+            node.setIncomingFlows(List.of(flow));
+        }
+        return node;
+    }
+}
