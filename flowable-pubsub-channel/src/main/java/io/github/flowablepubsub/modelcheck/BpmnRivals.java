@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.github.flowablepubsub.modelcheck.Outlook.Wait;
 import java.util.ArrayList;
@@ -31,8 +32,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class BpmnRivals {
 
-    /** A pair that is certain, unless one of the changes can happen between the two subscriptions. */
-    private record Candidate(Rivals rivals, long unless) {}
+    /** What lies between the creation of two subscriptions, and so may change the key. */
+    private enum Gap {
+        /** Flowable creates them one right after the other. */
+        NONE,
+        /** Steps of the same transaction, with which those of parallel tokens are interleaved. */
+        STEPS,
+        /** A wait state, or a condition that may lead round a loop. */
+        TIME
+    }
+
+    /**
+     * A pair that is certain if the paths to it say so, and nothing else changes the key in the gap.
+     *
+     * @param at where it was found; null for the process itself
+     */
+    private record Candidate(Wait one, Wait other, boolean certain, Gap gap, @Nullable FlowNode at) {}
 
     private final Process process;
     private final Map<FlowNode, Receiver> receivers;
@@ -43,6 +58,11 @@ final class BpmnRivals {
 
     /** The changes that no single path shows: those of parallel tokens, and of earlier rounds of a loop. */
     private long changesElsewhere;
+
+    /** The changes that parallel tokens may make in the transaction in which a token enters a node. */
+    private final Map<FlowNode, Long> changesBeside = new HashMap<>();
+
+    private @Nullable FlowNode visiting;
 
     private BpmnRivals(Process process, Map<FlowNode, Receiver> receivers) {
         this.process = process;
@@ -77,19 +97,38 @@ final class BpmnRivals {
         changesElsewhere = roots.isEmpty() ? 0 : Assignments.ANY;
         roots.addAll(TokenPaths.starts(process));
         roots.addAll(TokenPaths.eventSubProcessStarts(process));
-        TokenPaths.lastToFirst(roots).forEach(node -> outlooks.put(node, entering(node)));
+        List<FlowNode> lastToFirst = TokenPaths.lastToFirst(roots);
+        for (FlowNode node : lastToFirst) {
+            visiting = node;
+            outlooks.put(node, entering(node));
+        }
+        visiting = null;
         inside(process, assignments.listeners(process.getExecutionListeners()));
 
-        // An event listener of the process may run at any step.
-        long anywhere = process.getEventListeners().isEmpty() ? 0 : Assignments.ANY;
-        return candidates.stream()
-                .map(candidate -> new Rivals(
-                        candidate.rivals.first(),
-                        candidate.rivals.second(),
-                        candidate.rivals.certain()
-                                && (candidate.unless & changesElsewhere) == 0
-                                && (anywhere == 0 || !candidate.rivals.first().readsVariables())))
-                .toList();
+        for (FlowNode node : Lists.reverse(lastToFirst)) {
+            if (!TokenPaths.isWaitState(node)) {
+                TokenPaths.following(node).forEach(next -> addBeside(next, changesBeside.getOrDefault(node, 0L)));
+            }
+        }
+        return candidates.stream().map(this::judge).toList();
+    }
+
+    private Rivals judge(Candidate pair) {
+        long changes =
+                switch (pair.gap) {
+                    case NONE -> 0;
+                    case STEPS -> changesBeside.getOrDefault(pair.at, 0L);
+                    case TIME -> changesElsewhere;
+                };
+        if (!process.getEventListeners().isEmpty()) { // they may run at any step
+            changes |= Assignments.ANY;
+        }
+        return new Rivals(
+                pair.one.receiver(), pair.other.receiver(), pair.certain && (pair.one.affectedBy() & changes) == 0);
+    }
+
+    private void addBeside(FlowNode node, long changes) {
+        changesBeside.merge(node, changes, (some, others) -> some | others);
     }
 
     /** Returns the outlook of a token that enters the node. A start or boundary event is entered when it is triggered. */
@@ -130,10 +169,26 @@ final class BpmnRivals {
         }
         Outlook all = Outlook.together(branches);
         changesElsewhere |= all.changesEver();
+        noteChangesBeside(flows, branches);
         compareNeighbours(flows, branches);
         // Flowable interleaves the branches, so any of them may change a key between two subscriptions.
-        compare(branches.stream().map(each -> each.after(all.changesAtOnce())).toList(), false);
+        compare(branches.stream().map(each -> each.after(all.changesAtOnce())).toList(), Gap.STEPS, false);
         return all.after(all.changesAtOnce());
+    }
+
+    /** Gives each branch the changes of all the others. */
+    private void noteChangesBeside(List<SequenceFlow> flows, List<Outlook> branches) {
+        long byAny = 0;
+        long bySeveral = 0;
+        for (Outlook branch : branches) {
+            bySeveral |= byAny & branch.changesAtOnce();
+            byAny |= branch.changesAtOnce();
+        }
+        for (int i = 0; i < flows.size(); i++) {
+            addBeside(
+                    TokenPaths.target(flows.get(i)),
+                    bySeveral | (byAny & ~branches.get(i).changesAtOnce()));
+        }
     }
 
     /** Flowable enters a fork's targets in the order of its flows, so nothing runs between two neighbours. */
@@ -142,13 +197,13 @@ final class BpmnRivals {
         for (int i = 0; i < flows.size(); i++) {
             FlowNode target = TokenPaths.target(flows.get(i));
             if (branches.get(i).changesAtOnce() != 0) {
-                compare(neighbours, false);
+                compare(neighbours, Gap.NONE, false);
                 neighbours.clear();
             } else if (!target.isAsynchronous()) {
                 neighbours.add(at(target, branches.get(i)));
             }
         }
-        compare(neighbours, false);
+        compare(neighbours, Gap.NONE, false);
     }
 
     private Outlook atEventGateway(List<SequenceFlow> flows) {
@@ -156,7 +211,7 @@ final class BpmnRivals {
         List<Outlook> events = new ArrayList<>(flows.stream()
                 .map(flow -> at(TokenPaths.target(flow), taking(flow)).after(chosen.changesAtOnce()))
                 .toList());
-        compare(events, true);
+        compare(events, Gap.NONE, true);
         events.add(chosen.later());
         return Outlook.together(events);
     }
@@ -195,7 +250,12 @@ final class BpmnRivals {
         if (!loop.isSequential() && (count == null || count > 1) && !TokenPaths.mayBeSkipped(activity)) {
             content.waits().stream()
                     .filter(Wait::always)
-                    .forEach(wait -> add(wait, wait, count != null && wait.isCertain(), 0));
+                    .forEach(wait -> add(
+                            wait,
+                            wait,
+                            count != null && wait.isCertain(),
+                            activity instanceof SubProcess ? Gap.STEPS : Gap.NONE));
+            addBeside(activity, content.changesAtOnce());
         }
         return count == null ? 0 : count;
     }
@@ -219,7 +279,7 @@ final class BpmnRivals {
             return content;
         }
         List<Outlook> subscriptions = guards.stream().map(this::subscription).toList();
-        compare(subscriptions, true);
+        compare(subscriptions, Gap.NONE, true);
         List<Outlook> parts = new ArrayList<>(List.of(content));
         for (FlowNode guard : guards) {
             if (!TokenPaths.interrupts(guard)) {
@@ -231,15 +291,15 @@ final class BpmnRivals {
         Outlook all = Outlook.together(subscriptions);
         Map<WaitKey, Wait> byKey = all.byKey();
         for (Wait wait : spanned.waits()) {
-            long unless = wait.always() && wait.atOnce() ? 0 : wait.affectedBy();
-            broader(wait, byKey).forEach(guard -> add(guard, wait, wait.keyKept(), unless));
+            Gap gap = wait.receiver().equals(host) ? Gap.NONE : wait.always() && wait.atOnce() ? Gap.STEPS : Gap.TIME;
+            broader(wait, byKey).forEach(guard -> add(guard, wait, wait.keyKept(), gap));
         }
         // A broader wait in the scope may be over before the guard's message comes, unless it is the scope itself.
         Map<WaitKey, Wait> waiting = content.only(Wait::always).byKey();
         for (Wait guard : all.waits()) {
             broader(guard, waiting)
                     .forEach(wait ->
-                            add(guard, wait, wait.isCertain() && wait.receiver().equals(host), 0));
+                            add(guard, wait, wait.isCertain() && wait.receiver().equals(host), Gap.NONE));
         }
         return Outlook.together(List.of(spanned, stops ? all : all.optional()));
     }
@@ -250,14 +310,14 @@ final class BpmnRivals {
      * @param endTogether whether their subscriptions also end at the same moment. Otherwise one with a broader key may
      *     be over before the other's message comes
      */
-    private void compare(List<Outlook> parts, boolean endTogether) {
+    private void compare(List<Outlook> parts, Gap gap, boolean endTogether) {
         Map<WaitKey, Wait> seen = new LinkedHashMap<>();
         Map<WaitKey, Integer> seenIn = new HashMap<>();
         for (int part = 0; part < parts.size(); part++) {
             for (Wait wait : parts.get(part).only(Wait::always).waits()) {
                 Wait other = seen.get(wait.key());
                 if (other != null) {
-                    add(other, wait, other.isCertain() && wait.isCertain(), 0);
+                    add(other, wait, other.isCertain() && wait.isCertain(), gap);
                 }
                 if (other == null || (wait.isCertain() && !other.isCertain())) {
                     seen.put(wait.key(), wait);
@@ -268,7 +328,7 @@ final class BpmnRivals {
         for (Wait wait : seen.values()) {
             broader(wait, seen)
                     .filter(other -> !Objects.equals(seenIn.get(other.key()), seenIn.get(wait.key())))
-                    .forEach(other -> add(other, wait, endTogether && other.isCertain() && wait.isCertain(), 0));
+                    .forEach(other -> add(other, wait, endTogether && other.isCertain() && wait.isCertain(), gap));
         }
     }
 
@@ -277,8 +337,8 @@ final class BpmnRivals {
         return wait.key().withBroaderKeys().stream().flatMap(key -> Stream.ofNullable(others.get(key)));
     }
 
-    private void add(Wait one, Wait other, boolean certain, long unless) {
-        candidates.add(new Candidate(new Rivals(one.receiver(), other.receiver(), certain), unless));
+    private void add(Wait one, Wait other, boolean certain, Gap gap) {
+        candidates.add(new Candidate(one, other, certain, gap, visiting));
     }
 
     private Outlook taking(SequenceFlow flow) {

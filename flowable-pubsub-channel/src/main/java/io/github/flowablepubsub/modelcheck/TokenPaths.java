@@ -63,7 +63,8 @@ final class TokenPaths {
         return order;
     }
 
-    private static List<FlowNode> following(FlowNode node) {
+    /** Returns the nodes that a token may get to next: by a flow, by a boundary event, or inside a sub-process. */
+    static List<FlowNode> following(FlowNode node) {
         List<FlowNode> next = new ArrayList<>();
         flows(node).forEach(flow -> next.add(target(flow)));
         if (node instanceof Activity activity) {

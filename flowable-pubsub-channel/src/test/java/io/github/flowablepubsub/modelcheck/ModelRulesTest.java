@@ -105,6 +105,12 @@ class ModelRulesTest extends SharedShop {
                 mayBeAmbiguous(
                         "behind a delegate",
                         viaStep + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>"),
+                mayBeAmbiguous(
+                        "a parallel branch that runs between a sub-process and its content",
+                        FORK + "<subProcess id='sub'><startEvent id='inner'/>" + waitFor("left") + flows("inner left")
+                                + "</subProcess>" + boundary("right", "sub", BY_ORDER)
+                                + "<serviceTask id='step' flowable:delegateExpression='${bean}'/>"
+                                + flows("start fork sub", "fork step")),
                 mayBeAmbiguous("behind another wait", viaStep + timer("step")),
                 mayBeAmbiguous(
                         "behind a listener",
