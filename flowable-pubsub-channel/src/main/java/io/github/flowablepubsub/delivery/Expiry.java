@@ -94,7 +94,7 @@ final class Expiry {
     /** Returns when the time to live ends. */
     OffsetDateTime end() {
         Duration duration = timeToLive.duration();
-        OffsetDateTime end = row.expiresAt() != null && row.attempts() > 0
+        OffsetDateTime end = row.expiresAt() != null && !row.isNewOrReopened()
                 ? row.expiresAt()
                 : row.waitsFrom().plus(duration);
         if (duration.isZero()) {
