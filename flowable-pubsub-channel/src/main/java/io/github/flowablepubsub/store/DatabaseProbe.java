@@ -5,7 +5,6 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,7 @@ public final class DatabaseProbe {
     private final ThreadFactory threads = Threads.named("pubsub-probe");
 
     private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(true);
-    private volatile Instant failedAt = Instant.MIN;
+    private volatile long failureHoldsUntil = System.nanoTime();
 
     public DatabaseProbe(InboxTransactions transactions) {
         this.transactions = transactions;
@@ -38,8 +37,7 @@ public final class DatabaseProbe {
 
     /** Starts a probe or joins the running one, and returns its future, which fails if the write does. Never blocks. */
     public synchronized CompletableFuture<?> start() {
-        boolean justFailed = latest.isCompletedExceptionally()
-                && failedAt.isAfter(Instant.now().minus(FAILURE_HOLDS));
+        boolean justFailed = latest.isCompletedExceptionally() && failureHoldsUntil - System.nanoTime() > 0;
         if (latest.isDone() && !justFailed) {
             latest = CompletableFuture.supplyAsync(
                             this::write, task -> threads.newThread(task).start())
@@ -70,7 +68,7 @@ public final class DatabaseProbe {
                 return true;
             });
         } catch (RuntimeException e) {
-            failedAt = Instant.now();
+            failureHoldsUntil = System.nanoTime() + FAILURE_HOLDS.toNanos();
             throw e;
         }
     }

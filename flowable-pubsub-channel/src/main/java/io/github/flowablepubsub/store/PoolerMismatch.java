@@ -2,7 +2,6 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.support.LogLimit;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +17,11 @@ final class PoolerMismatch {
     private static final Duration REPORTED_FOR = Duration.ofMinutes(5);
 
     private final LogLimit<String> lines = LogLimit.perMinute(1);
-    private volatile Instant lastSeen = Instant.MIN;
+    private volatile long reportedUntil = System.nanoTime();
 
     void failed(Throwable failure) {
         if (DatabaseFailures.losesPreparedStatements(failure)) {
-            lastSeen = Instant.now();
+            reportedUntil = System.nanoTime() + REPORTED_FOR.toNanos();
             if (lines.allows(DatabaseAdvice.PREPARED_STATEMENTS)) {
                 log.error("{}. Until then, a process step may run twice", DatabaseAdvice.PREPARED_STATEMENTS);
             }
@@ -31,7 +30,7 @@ final class PoolerMismatch {
 
     /** Returns the cause and its fix, if it has failed a transaction recently. */
     Optional<String> current() {
-        return lastSeen.isAfter(Instant.now().minus(REPORTED_FOR))
+        return reportedUntil - System.nanoTime() > 0
                 ? Optional.of(DatabaseAdvice.PREPARED_STATEMENTS)
                 : Optional.empty();
     }
