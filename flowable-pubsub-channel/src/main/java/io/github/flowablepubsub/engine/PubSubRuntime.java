@@ -104,6 +104,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** Stops the plugin for good, and closes its connections and threads. Flowable calls this. */
     @Override
     public void onEngineClosed(Engine engine) {
+        close();
+    }
+
+    void close() {
         stop();
         node.events.close();
         publisher.close(node.settings.stopTimeout);
