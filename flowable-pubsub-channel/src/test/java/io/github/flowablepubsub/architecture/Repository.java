@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The project's own files. Build output is not entered, because another build may be deleting it. */
+/** The project's own files. Build output is left out: it can hold the sources of an earlier release. */
 final class Repository {
 
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
