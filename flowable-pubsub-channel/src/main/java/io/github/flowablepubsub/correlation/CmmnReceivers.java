@@ -16,6 +16,7 @@ import org.flowable.cmmn.engine.impl.persistence.entity.CaseInstanceEntity;
 import org.flowable.cmmn.engine.impl.persistence.entity.PlanItemInstanceEntity;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
 import org.flowable.cmmn.model.EventListener;
+import org.flowable.cmmn.model.ExtensionElement;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
@@ -44,9 +45,16 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         return instance == null ? null : instance.getBusinessKey();
     }
 
-    static String definitionKey(EventSubscription subscription) {
-        return CaseDefinitionUtil.getCaseDefinition(subscription.getScopeDefinitionId())
-                .getKey();
+    /** Returns the id of the definition that a plan item instance runs; null if the instance has just ended. */
+    @Nullable
+    String definitionId(String planItemInstanceId) {
+        PlanItemInstanceEntity item =
+                cmmnEngineConfiguration.getPlanItemInstanceEntityManager().findById(planItemInstanceId);
+        return item == null ? null : item.getCaseDefinitionId();
+    }
+
+    static String definitionKey(String caseDefinitionId) {
+        return CaseDefinitionUtil.getCaseDefinition(caseDefinitionId).getKey();
     }
 
     /** Triggers an active plan item instance, or an available event listener. */
@@ -85,9 +93,15 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         }
     }
 
-    @Override
-    public @Nullable String getStartCorrelationConfiguration(EventSubscription start) {
-        return super.getStartCorrelationConfiguration(start);
+    static @Nullable String startConfiguration(String caseDefinitionId) {
+        return CaseDefinitionUtil.getCmmnModel(caseDefinitionId)
+                .getCaseById(definitionKey(caseDefinitionId))
+                .getExtensionElements()
+                .getOrDefault("startEventCorrelationConfiguration", List.of())
+                .stream()
+                .findFirst()
+                .map(ExtensionElement::getElementText)
+                .orElse(null);
     }
 
     @Nullable
@@ -95,7 +109,7 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         CaseInstanceQuery query = cmmnEngineConfiguration
                 .getCmmnRuntimeService()
                 .createCaseInstanceQuery()
-                .caseDefinitionKey(definitionKey(start))
+                .caseDefinitionKey(definitionKey(start.getScopeDefinitionId()))
                 .caseInstanceReferenceId(unique.getValue())
                 .caseInstanceReferenceType(ReferenceTypes.EVENT_CASE);
         String tenant = Receivers.tenant(start, event);

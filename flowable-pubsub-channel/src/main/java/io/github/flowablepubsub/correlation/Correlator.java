@@ -3,7 +3,7 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
-import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
+import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.events.Tracing;
@@ -162,16 +162,17 @@ public class Correlator {
             } else if (matches.isEmpty()) {
                 unclaimed.add(route);
             }
-            Cardinality cardinality = channel.policy(event.getEventKey()).cardinality();
-            ReceiverSelection choice = ReceiverSelection.of(matches, cardinality, receivers::definition);
+            ChannelPolicy policy = channel.policy(event.getEventKey());
+            ReceiverSelection choice = ReceiverSelection.of(matches, policy.cardinality(), receivers::definition);
             if (!choice.ambiguous().isEmpty()) {
                 return new Found(Outcome.undelivered(Reason.AMBIGUOUS, choice.describe(receivers::details)));
             }
-            choice.chosen().forEach(to -> deliveries.add(new Delivery(route, to)));
+            choice.withoutSkipped(policy, receivers::isSuspended)
+                    .forEach(to -> deliveries.add(new Delivery(route, to)));
         }
         for (Delivery delivery : deliveries) {
             if (receivers.isSuspended(delivery.to())) {
-                return new Found(suspended(delivery, deliveries.size()));
+                return new Found(suspended(delivery, deliveries));
             } else if (receivers.hasUnsentRequest(delivery.to())) {
                 return new Found(unsentRequest(delivery));
             }
@@ -203,18 +204,18 @@ public class Correlator {
         String detail = "Its receiver has not sent its request yet: "
                 + receivers.details(delivery.to()).describe()
                 + ". The message is delivered when the task's send job succeeds";
-        return new Undelivered(Reason.NO_MATCH, detail, delivery.route().awaited(), true);
+        return new Undelivered(Reason.NO_MATCH, detail, delivery.route().awaited(), true, false);
     }
 
     /** Returns the outcome for a suspended receiver. Delivery is atomic, so the other receivers wait too. */
-    private Undelivered suspended(Delivery delivery, int count) {
-        String others = count == 1 ? "" : "; " + (count - 1) + " more receivers get the message with it";
-        return Outcome.undelivered(
-                Reason.SUSPENDED,
-                (Receivers.execution(delivery.to()) == null ? "A process definition" : "A receiver") + " is suspended: "
-                        + receivers.details(delivery.to()).describe() + others
-                        + ". Its activation wakes the message",
-                delivery.route().awaited());
+    private Undelivered suspended(Delivery delivery, List<Delivery> all) {
+        long active =
+                all.stream().filter(each -> !receivers.isSuspended(each.to())).count();
+        String who = Receivers.execution(delivery.to()) == null ? "A process definition" : "A receiver";
+        String others = active == 0 ? "" : " and holds up " + active + " active receiver" + (active == 1 ? "" : "s");
+        String detail = who + " is suspended" + others + ": "
+                + receivers.details(delivery.to()).describe() + ". Its activation wakes the message";
+        return new Undelivered(Reason.SUSPENDED, detail, delivery.route().awaited(), false, active > 0);
     }
 
     /**

@@ -24,12 +24,14 @@ public sealed interface Outcome {
      * @param awaited the keys that wake the message if it waits; null if no receiver was searched for, or it need not
      *     wait
      * @param receiverPending whether its receiver exists but is not ready, in which case the message does not expire
+     * @param holdsUpOthers whether a suspended receiver keeps the message from active ones, which raises the alert at once
      */
-    record Undelivered(Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending)
+    record Undelivered(
+            Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending, boolean holdsUpOthers)
             implements Outcome {
 
         Undelivered withHint(String hint) {
-            return new Undelivered(reason, detail + ". " + hint, awaited, receiverPending);
+            return new Undelivered(reason, detail + ". " + hint, awaited, receiverPending, holdsUpOthers);
         }
     }
 
@@ -39,7 +41,7 @@ public sealed interface Outcome {
     }
 
     static Undelivered undelivered(Reason reason, String detail, @Nullable MatchKeys awaited) {
-        return new Undelivered(reason, detail, awaited, false);
+        return new Undelivered(reason, detail, awaited, false, false);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.support.Texts;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.eventsubscription.api.EventSubscription;
@@ -49,6 +51,23 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
             ambiguous.addAll(chosen);
         }
         return new ReceiverSelection(ambiguous.isEmpty() ? chosen : List.of(), ambiguous);
+    }
+
+    /**
+     * Returns the chosen receivers, without the suspended ones if the channel broadcasts without a buffer and another one is active. Such a channel promises a message only to those that listen when it arrives.
+     */
+    List<EventSubscription> withoutSkipped(ChannelPolicy policy, Predicate<EventSubscription> suspended) {
+        if (chosen.size() < 2 || policy.cardinality() != Cardinality.ALL || buffers(policy)) {
+            return chosen;
+        }
+        List<EventSubscription> active =
+                chosen.stream().filter(suspended.negate()).toList();
+        return active.isEmpty() ? chosen : active;
+    }
+
+    private static boolean buffers(ChannelPolicy policy) {
+        return policy.ack() == ChannelPolicy.Ack.AFTER_STORE
+                && (!policy.buffer().timeToLive().isZero() || policy.buffer().timeToLiveAttribute() != null);
     }
 
     /**

@@ -201,10 +201,28 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     String definitionKey(EventSubscription subscription) {
+        String id = definitionId(subscription);
+        if (id == null) { // the subscription's own definition may be deleted, so its id has to do
+            return isCase(subscription) ? subscription.getScopeDefinitionId() : subscription.getProcessDefinitionId();
+        }
         return isCase(subscription)
-                ? CmmnReceivers.definitionKey(subscription)
-                : ProcessDefinitionUtil.getProcessDefinition(subscription.getProcessDefinitionId())
-                        .getKey();
+                ? CmmnReceivers.definitionKey(id)
+                : ProcessDefinitionUtil.getProcessDefinition(id).getKey();
+    }
+
+    /**
+     * Returns the id of the definition that the receiver runs; null if the receiver has just ended. A migration can leave the old id on the subscription, so that one counts only for a start event.
+     */
+    private @Nullable String definitionId(EventSubscription subscription) {
+        String receiver = execution(subscription);
+        if (isCase(subscription)) {
+            return receiver == null ? subscription.getScopeDefinitionId() : cases().definitionId(receiver);
+        } else if (receiver == null) {
+            return subscription.getProcessDefinitionId();
+        }
+        ExecutionEntity execution =
+                processEngineConfiguration.getExecutionEntityManager().findById(receiver);
+        return execution == null ? null : execution.getProcessDefinitionId();
     }
 
     /** Loads the details of a subscription that are shown to operators. */
@@ -224,12 +242,13 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 activityName(subscription));
     }
 
-    private static @Nullable String activityName(EventSubscription subscription) {
-        if (isCase(subscription) || subscription.getActivityId() == null) {
+    private @Nullable String activityName(EventSubscription subscription) {
+        String definition = definitionId(subscription);
+        if (isCase(subscription) || definition == null || subscription.getActivityId() == null) {
             return null;
         }
-        FlowElement element = ProcessDefinitionUtil.getProcess(subscription.getProcessDefinitionId())
-                .getFlowElement(subscription.getActivityId(), true);
+        FlowElement element =
+                ProcessDefinitionUtil.getProcess(definition).getFlowElement(subscription.getActivityId(), true);
         return element == null || element.getName() == null || element.getName().isBlank() ? null : element.getName();
     }
 
@@ -314,14 +333,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         } else {
             instance.start();
         }
-    }
-
-    /** Returns the correlation configuration of a start event, as its model spells it; null if it has none. */
-    @Nullable
-    String startConfiguration(EventSubscription start) {
-        return isCase(start)
-                ? cases().getStartCorrelationConfiguration(start)
-                : getStartCorrelationConfiguration(start);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.flowable.bpmn.constants.BpmnXMLConstants;
+import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
@@ -38,10 +39,31 @@ final class UniqueStarts {
         this.receivers = receivers;
     }
 
+    /**
+     * Returns whether the subscription is a unique start. It reads the subscription's own process or case, whereas Flowable reads the first one of the file.
+     */
     boolean isUnique(EventSubscription subscription) {
-        return Receivers.execution(subscription) == null
-                && BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(
-                        receivers.startConfiguration(subscription));
+        if (Receivers.execution(subscription) != null) {
+            return false;
+        }
+        String configured = Receivers.isCase(subscription)
+                ? CmmnReceivers.startConfiguration(subscription.getScopeDefinitionId())
+                : startConfiguration(subscription);
+        return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured);
+    }
+
+    private static @Nullable String startConfiguration(EventSubscription start) {
+        return ProcessDefinitionUtil.getProcess(start.getProcessDefinitionId())
+                .findFlowElementsOfType(StartEvent.class)
+                .stream()
+                .filter(element -> start.getEventType().equals(BpmnElements.eventType(element)))
+                .flatMap(element -> element
+                        .getExtensionElements()
+                        .getOrDefault(BpmnXMLConstants.START_EVENT_CORRELATION_CONFIGURATION, List.of())
+                        .stream())
+                .findFirst()
+                .map(ExtensionElement::getElementText)
+                .orElse(null);
     }
 
     /**

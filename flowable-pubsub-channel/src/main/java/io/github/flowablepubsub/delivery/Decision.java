@@ -96,24 +96,31 @@ public final class Decision {
         OffsetDateTime look = behindInstance && nextLook(facts).isBefore(expires) ? nextLook(facts) : expires;
         String error = text(outcome.detail() + note(facts));
         RowChange change = RowChange.waiting(reason, look, expires, error);
-        return alarm(change, look, facts, policy).awaiting(awaited);
+        return alarm(change, look, facts, alarmAfter(policy)).awaiting(awaited);
     }
 
     /**
      * Raises the alert of a message that has waited for {@code alarmAfter}, once. Before that time, it schedules the
      * next delivery attempt no later than the alert.
+     *
+     * @param after null for no alert
      */
-    private static RowChange alarm(RowChange change, OffsetDateTime next, Facts facts, ChannelPolicy policy) {
+    private static RowChange alarm(RowChange change, OffsetDateTime next, Facts facts, @Nullable Duration after) {
         WaitTimes running = facts.row().waiting();
         WaitTimes waiting = running == null ? new WaitTimes(facts.now(), null) : running;
-        Duration after = policy.buffer().alarmAfter();
-        OffsetDateTime at = waiting.since().plus(after);
-        if (after.isZero() || waiting.alarmedAt() != null) {
+        if (after == null || waiting.alarmedAt() != null) {
             return change.withWaitTimes(waiting, false);
-        } else if (!at.isAfter(facts.now())) {
+        }
+        OffsetDateTime at = waiting.since().plus(after);
+        if (!at.isAfter(facts.now())) {
             return change.withWaitTimes(new WaitTimes(waiting.since(), facts.now()), true);
         }
         return change.at(at.isBefore(next) ? at : next).withWaitTimes(waiting, false);
+    }
+
+    private static @Nullable Duration alarmAfter(ChannelPolicy policy) {
+        Duration after = policy.buffer().alarmAfter();
+        return after.isZero() ? null : after;
     }
 
     /**
@@ -123,7 +130,8 @@ public final class Decision {
     private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextLook(facts);
         RowChange change = RowChange.waiting(outcome.reason(), next, null, text(outcome.detail()));
-        return alarm(change, next, facts, policy).awaiting(outcome.awaited());
+        Duration alarmAfter = outcome.holdsUpOthers() ? Duration.ZERO : alarmAfter(policy);
+        return alarm(change, next, facts, alarmAfter).awaiting(outcome.awaited());
     }
 
     private static OffsetDateTime nextLook(Facts facts) {

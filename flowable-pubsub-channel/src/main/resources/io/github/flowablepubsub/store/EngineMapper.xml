@@ -3,6 +3,15 @@
 <mapper namespace="io.github.flowablepubsub.store.EngineMapper">
 
     <!--
+        Joins the execution "e" of a subscription "s", and its definition "d". A migration can leave the old definition
+        id on the subscription, so that one counts only for a start event.
+    -->
+    <sql id="executionAndDefinition">
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
+        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = e.PROC_DEF_ID_
+    </sql>
+
+    <!--
         Loads an execution and its process instance. Receivers runs it through the engine's session, which caches both.
     -->
     <select id="waiting" resultMap="org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl.executionResultMap"
@@ -39,8 +48,8 @@
             coalesce(s.PROC_INST_ID_, s.SCOPE_ID_) INSTANCE_,
             coalesce(s.EXECUTION_ID_, s.SUB_SCOPE_ID_) EXECUTION_, s.ACTIVITY_ID_, e.BUSINESS_KEY_, s.CREATED_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
-        left join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
         left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
+        left join ${prefix}ACT_RE_PROCDEF d on d.ID_ = coalesce(e.PROC_DEF_ID_, s.PROC_DEF_ID_)
         where s.CONFIGURATION_ = #{configuration} and s.EVENT_TYPE_ = #{eventKey}
         order by s.CONFIGURATION_ limit #{limit}
     </select>
@@ -74,9 +83,8 @@
         select s.ID_, v.TEXT_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
-        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        <include refid="executionAndDefinition"/>
         where s.EVENT_TYPE_ = 'message' and s.EVENT_NAME_ = #{messageName} and d.KEY_ = #{processDefinitionKey}
-            and s.EXECUTION_ID_ is not null
             and v.TASK_ID_ is null and v.NAME_ = #{variable} and v.TYPE_ = #{value.type} and
             <choose><when test="value.text != null">v.TEXT_ = #{value.text}</when>
             <when test="value.number != null">v.LONG_ = #{value.number}</when>
@@ -94,7 +102,7 @@
     <select id="variables" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
         select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
-        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
+        <include refid="executionAndDefinition"/>
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
         where s.PROC_INST_ID_ in
             <foreach collection="instances" item="id" open="(" separator="," close=")">#{id}</foreach>
@@ -125,8 +133,7 @@
     <select id="variablesWithin" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
         select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
-        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
-        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
+        <include refid="executionAndDefinition"/>
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
         where s.ID_ > #{after} and s.ID_ &lt;= #{end} and s.EVENT_TYPE_ = 'message' and e.SUSPENSION_STATE_ = 1
             and exists (select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = s.EVENT_NAME_)

@@ -84,7 +84,16 @@ public class CaseTest {
                             "")));
         }
         for (String event : List.of(
-                "geliefert", "eroeffnet", "einmal", "beides", "exklusiv", "blockiert", "nochEinmal", "sparsam")) {
+                "geliefert",
+                "eroeffnet",
+                "einmal",
+                "beides",
+                "exklusiv",
+                "blockiert",
+                "nochEinmal",
+                "sparsam",
+                "second",
+                "migrated")) {
             lab.node.deployEvents(Map.of(event + ".event", Models.event(event)));
         }
         lab.deployCase(waiting("lieferung", "geliefert", "<humanTask id=\"danach\"/>"));
@@ -203,6 +212,32 @@ public class CaseTest {
                         == 20);
         assertThat(lab().inbox.rows("REASON_ = 'UNIQUE_INSTANCE_EXISTS'")).hasSize(10);
         assertThat(lab().cases("einmalig")).isEqualTo(10);
+    }
+
+    @Test
+    public void aUniqueCaseIsStartedOnce_alsoAsTheSecondCaseOfItsFile() {
+        String first =
+                "<case id=\"first\"><casePlanModel id=\"firstPlan\"><planItem id=\"f\" definitionRef=\"firstTask\"/>"
+                        + "<humanTask id=\"firstTask\"/></casePlanModel></case>";
+        lab().deployCase(startedBy("second", "second", UNIQUE).replace("<case id=", first + "<case id="));
+        for (int i = 0; i < 2; i++) {
+            lab().inbox.messageInState(publish("second", "s"), "DONE");
+        }
+        assertThat(lab().cases("second")).isEqualTo(1);
+    }
+
+    @Test
+    public void aMigratedCaseCountsForItsNewDefinition() {
+        lab().deployCase(waiting("source", "migrated", "<humanTask id=\"danach\"/>"));
+        lab().deployCase(waiting("target", "migrated", "<humanTask id=\"danach\"/>"));
+        lab().startCase("target", "m");
+        lab().migrate(lab().startCase("source", "m"), "target");
+
+        String id = publish("migrated", "m");
+
+        assertThat(lab().inbox.messageInState(id, "PARKED").error())
+                .contains("target")
+                .doesNotContain("source");
     }
 
     /** See {@link CrossChannelTest#aUniqueStartNeedsOneConnectionOnly}. */

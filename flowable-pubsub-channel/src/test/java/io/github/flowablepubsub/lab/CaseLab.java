@@ -61,6 +61,14 @@ public final class CaseLab implements AutoCloseable {
                 .getId();
     }
 
+    /** Migrates a case instance to the first version of another case. */
+    public void migrate(String caseInstanceId, String caseKey) {
+        cmmn.getCmmnMigrationService()
+                .createCaseInstanceMigrationBuilder()
+                .migrateToCaseDefinition(caseKey, 1)
+                .migrate(caseInstanceId);
+    }
+
     public long cases(String caseKey) {
         return cases().createCaseInstanceQuery().caseDefinitionKey(caseKey).count();
     }
