@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
@@ -56,8 +57,8 @@ public final class Rekeying {
     Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
         reader.refresh();
         KeyReader keys = new KeyReader(reader, row.eventKey());
-        String orderingKey = Strings.nullToEmpty(row.orderingKey());
-        KeyReader.Result read = keys.read(channel, message, orderingKey);
+        String pubsubOrderingKey = Strings.nullToEmpty(row.orderingKey());
+        KeyReader.Result read = keys.read(channel, message, pubsubOrderingKey);
         if (read.reading() instanceof ReadResult.Filtered) {
             return new Rejected(RowChange.discarded(Reason.FILTERED, null));
         }
@@ -66,14 +67,17 @@ public final class Rekeying {
             // The filter has not accepted the message, and may itself be what fails, so do not deliver it.
             return new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()));
         }
-        // Read the keys twice: keys that differ on every read would move the row between lanes forever.
-        if (!write
-                || !improves(row, read)
-                || !read.keys().equals(keys.read(channel, message, orderingKey).keys())) {
+        if (!write) {
             return new Unchanged();
         }
-        MessageStore.Deduplicated result = store.rekey(
-                session, row, read.row(channel.id(), message, row.content(), null, null), KeyReader.keyPolicy(channel));
+        NewMessage keyed = read.row(channel.id(), message, row.content(), null, null);
+        boolean outdated = improves(row, read)
+                || (read.reading() instanceof ReadResult.Events && store.hasOutdatedKey(session, row, keyed));
+        // Read the keys twice: keys that differ on every read would move the row between lanes forever.
+        if (!outdated || !read.hasKeysOf(keys.read(channel, message, pubsubOrderingKey))) {
+            return new Unchanged();
+        }
+        MessageStore.Deduplicated result = store.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
         return rejection == null ? new Moved(result.fresh().get(0).lane()) : new Rejected(rejection);
     }
@@ -85,7 +89,6 @@ public final class Rekeying {
         }
         return !Objects.equals(row.eventKey(), keys.eventKey())
                 || !Objects.equals(row.correlationKey(), keys.correlationKey())
-                || !row.orderKey().equals(keys.orderKey())
-                || (row.dedupKey() == null && read.dedupKey() != null);
+                || !row.orderKey().equals(keys.orderKey());
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -42,6 +43,11 @@ public final class KeyReader {
      */
     public record Result(ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
 
+        /** Returns whether another reading of the message gave the same keys and header fields. */
+        public boolean hasKeysOf(Result other) {
+            return keys.equals(other.keys) && headers.equals(other.headers);
+        }
+
         /** Builds the inbox row for a message with these keys. */
         public NewMessage row(
                 ChannelId channel,
@@ -71,8 +77,8 @@ public final class KeyReader {
         return new MessageStore.KeyPolicy(policy.window(), policy.onConflict() == ChannelPolicy.OnConflict.IGNORE);
     }
 
-    /** Reads the message and derives its keys. Pass an empty {@code orderingKey} if it has no Pub/Sub ordering key. */
-    public Result read(RegisteredChannel channel, Incoming message, String orderingKey) {
+    /** Reads the message and derives its keys. Pass an empty {@code pubsubOrderingKey} if it has none. */
+    public Result read(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
         ReadResult reading;
         if (filtered) {
             reading = new ReadResult.Filtered();
@@ -82,23 +88,42 @@ public final class KeyReader {
             reading = reader.read(channel, message, eventKey -> retainedAs = Keys.indexed(eventKey));
         }
         filtered = reading instanceof ReadResult.Filtered;
-        return result(channel, message, orderingKey, reading);
+        return result(channel, message, pubsubOrderingKey, reading);
     }
 
     /** Returns only the keys that can be derived without reading the message's body. */
-    public Result unread(RegisteredChannel channel, Incoming message, String orderingKey) {
+    public Result unread(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
         return result(
-                channel, message, orderingKey, filtered ? new ReadResult.Filtered() : new ReadResult.Unreadable(""));
+                channel,
+                message,
+                pubsubOrderingKey,
+                filtered ? new ReadResult.Filtered() : new ReadResult.Unreadable(""));
     }
 
-    private Result result(RegisteredChannel channel, Incoming message, String orderingKey, ReadResult reading) {
+    private Result result(RegisteredChannel channel, Incoming message, String pubsubOrderingKey, ReadResult reading) {
         ChannelOptions options = channel.options();
-        MessageKeys keys = MessageKeys.of(reading, message.messageId(), options.order(), orderingKey);
+        MessageKeys keys = MessageKeys.of(reading, message.messageId(), options.order(), pubsubOrderingKey);
         if (keys.eventKey() == null) {
             keys = new MessageKeys(retainedAs, keys.tenantId(), keys.correlationKey(), keys.orderKey());
         }
         String dedupKey = MessageKeys.dedupKey(reading, options.deduplication(), message.attributes());
+        if (dedupKey != null
+                && !dedupKey.startsWith(NewMessage.EVENT_ID_KEY)
+                && !knowsTenant(channel.config(), reading)) {
+            dedupKey = null; // without its tenant, the key could be that of another tenant's message
+        }
         return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading));
+    }
+
+    /** Returns whether the reading has got far enough to know the message's tenant, or that it has none. */
+    private static boolean knowsTenant(ChannelConfig channel, ReadResult reading) {
+        if (reading instanceof ReadResult.Events) {
+            return true;
+        }
+        boolean beanMaySetIt =
+                channel.eventTransformerDelegateExpression() != null || channel.pipelineDelegateExpression() != null;
+        return !beanMaySetIt
+                && (reading instanceof ReadResult.UnknownEvent || channel.channelEventTenantIdDetection() == null);
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.pipeline;
 
 import com.google.common.base.Joiner;
+import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.store.TenantPrefix;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of a message, fixed when it is stored, in the form of their columns.
  *
- * @param orderKey messages with the same order key are delivered one at a time
+ * @param orderKey the key of the message's lane: messages with the same one are delivered one at a time. It is Pub/Sub's ordering key only with {@code policy.order: orderingKey}
  */
 @Internal
 public record MessageKeys(
@@ -29,26 +31,24 @@ public record MessageKeys(
      * Computes the keys of a message that was read.
      *
      * @param order {@code policy.order}; a message without a value for it gets a lane of its own
-     * @param orderingKey Pub/Sub's ordering key; empty if there is none
+     * @param pubsubOrderingKey Pub/Sub's ordering key; empty if there is none
      */
-    public static MessageKeys of(ReadResult reading, String messageId, KeySource order, String orderingKey) {
+    public static MessageKeys of(ReadResult reading, String messageId, KeySource order, String pubsubOrderingKey) {
         EventInstance event = first(reading);
-        String key =
-                order.type() == KeySource.Type.ORDERING_KEY ? orderingKey : event == null ? "" : orderKey(event, order);
+        String key = order.type() == KeySource.Type.ORDERING_KEY
+                ? pubsubOrderingKey
+                : event == null ? "" : orderKey(event, order);
         String lane = key.isEmpty() ? Keys.ownLane(messageId) : Keys.indexed(key);
+        String tenant = tenant(reading).isEmpty() ? "" : Keys.column(tenant(reading));
         if (event == null) {
             return new MessageKeys(
                     reading instanceof ReadResult.UnknownEvent unknown ? Keys.indexed(unknown.eventKey()) : null,
-                    "",
+                    tenant,
                     null,
                     lane);
         }
-        String tenant = event.getTenantId();
         return new MessageKeys(
-                Keys.indexed(event.getEventKey()),
-                tenant == null || tenant.isEmpty() ? "" : Keys.column(tenant),
-                Keys.correlationKey(correlationValues(event)),
-                lane);
+                Keys.indexed(event.getEventKey()), tenant, Keys.correlationKey(correlationValues(event)), lane);
     }
 
     private static @Nullable EventInstance first(ReadResult reading) {
@@ -63,13 +63,16 @@ public record MessageKeys(
                     case CORRELATION_KEY -> Keys.correlationKey(values);
                     default -> values.get(order.name());
                 };
-        return key == null ? "" : ofTenant(event) + key;
+        return key == null ? "" : TenantPrefix.of(event.getTenantId()) + key;
     }
 
-    /** Returns the tenant as a key prefix, so that equal keys of two tenants stay distinct. */
-    private static String ofTenant(EventInstance event) {
-        String tenant = event.getTenantId();
-        return tenant == null || tenant.isEmpty() ? "" : tenant + "/";
+    /** Returns the message's tenant; empty if it has none, or was not read that far. */
+    private static String tenant(ReadResult reading) {
+        if (reading instanceof ReadResult.UnknownEvent unknown) {
+            return unknown.tenantId();
+        }
+        EventInstance event = first(reading);
+        return event == null ? "" : Strings.nullToEmpty(event.getTenantId());
     }
 
     /**
@@ -86,10 +89,9 @@ public record MessageKeys(
             return null;
         } else if (attribute && by.name().equals(EVENT_ID)) {
             return Keys.column(NewMessage.EVENT_ID_KEY + value);
-        } else if (event == null) {
-            return Keys.column(value);
         }
-        return Keys.column(ofTenant(event) + (attribute ? "" : event.getEventKey() + "/") + value);
+        String ofEvent = attribute || event == null ? "" : event.getEventKey() + "/";
+        return Keys.column(TenantPrefix.of(tenant(reading)) + ofEvent + value);
     }
 
     private static @Nullable String dedupKey(EventInstance event, KeySource by) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public interface InboxMapper {
 
-    // ---- storing, by MessageStore only
+    // ---- storing, by MessageStore and its helpers only
 
     record Known(String messageId, OffsetDateTime publishedAt) {}
 
@@ -35,6 +35,12 @@ public interface InboxMapper {
      * the candidates that {@link Redeliveries} compares a message with.
      */
     List<Publication> publications(ChannelId channel, String id, String first, String last);
+
+    /** Finds the rows with these message ids that were discarded for lack of a receiver. */
+    List<CleanupMapper.Finished> unreceived(ChannelId channel, Collection<String> messageIds);
+
+    /** Appends {@code #discarded-ROW} to the message ids of these rows, so that their messages can be stored again. */
+    int releaseMessageIds(Collection<CleanupMapper.Finished> rows);
 
     /**
      * Replaces a row's tenant and its event, correlation and order keys. Replaces its deduplication key and body hash
@@ -55,6 +61,8 @@ public interface InboxMapper {
     /**
      * A deduplication key and the message that holds it. The key is free if that message was deleted, was finished
      * before the deduplication window, or was discarded for lack of a receiver.
+     *
+     * @param original whether the key is that of the content before an operator's edit
      */
     record Holder(
             String dedupKey,
@@ -62,6 +70,8 @@ public interface InboxMapper {
             @Nullable Long rowId,
             @Nullable String bodyHash,
             @Nullable String eventKey,
+            @Nullable String tenantId,
+            Boolean original,
             Boolean free) {}
 
     /**
@@ -71,6 +81,12 @@ public interface InboxMapper {
 
     /** Inserts the deduplication keys of these messages. The caller sorts them, so that two writers can't deadlock. */
     int takeKeys(Collection<NewMessage> messages);
+
+    /** Gives a holder another key in place of its present one. */
+    int replaceKey(ChannelId channel, Holder holder, String key);
+
+    /** Records the key that an edited row holds for its original content, so that retention releases it. */
+    int setOriginalKey(long id, String key);
 
     /**
      * Releases the deduplication keys that these messages still hold. Each record needs the components

@@ -5,13 +5,11 @@ import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.StoreHook;
-import io.github.flowablepubsub.store.InboxMapper.Holder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +81,10 @@ public final class MessageStore {
      */
     public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {
 
+        static Deduplicated of(NewMessage fresh) {
+            return new Deduplicated(List.of(fresh), List.of(), List.of());
+        }
+
         /**
          * Returns the change that discards a rekeyed or edited message as a duplicate, or parks it as a conflict; null
          * if it is neither.
@@ -144,20 +144,56 @@ public final class MessageStore {
     }
 
     /**
-     * Replaces the keys of an open row with those just read from its message. An existing deduplication key is kept.
+     * Returns whether {@link #rekey} would change the row's deduplication key or its hash. The hash changes if the row was stored before its event definition named the header fields.
+     */
+    public boolean hasOutdatedKey(InboxSession session, InboxRow row, NewMessage message) {
+        return lacksKey(row, message)
+                || (holdsKey(row, message)
+                        && !message.bodyHash()
+                                .equals(session.actions().dedupKeys(row.id()).bodyHash()));
+    }
+
+    /** Returns whether the message has a deduplication key, and its row has none, or has it without the tenant. */
+    private static boolean lacksKey(InboxRow row, NewMessage message) {
+        String key = message.dedupKey();
+        return key != null
+                && !holdsKey(row, message)
+                && (row.dedupKey() == null || row.dedupKey().equals(DeduplicationKeys.withoutTenant(key, message)));
+    }
+
+    private static boolean holdsKey(InboxRow row, NewMessage message) {
+        return row.dedupKey() != null && row.dedupKey().equals(message.dedupKey());
+    }
+
+    /**
+     * Replaces the keys of an open row with those just read from its message. An existing deduplication key is kept, unless it lacks the tenant.
      * Requires the lock of the row's current lane.
      *
      * @return the message with its new keys, or the id of the message that it duplicates
      */
     public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
-        Deduplicated result = row.dedupKey() == null ? takeKeyAgain(session, message, policy) : fresh(message, null);
+        Deduplicated result;
+        if (lacksKey(row, message)) {
+            release(session, message, row.id(), row.dedupKey());
+            result = keys(session, message.channel(), policy).takeAgain(message);
+        } else {
+            result = Deduplicated.of(holdsKey(row, message) ? message : withKey(message, null));
+        }
         result.fresh().forEach(keyed -> move(session, row.id(), row.lane(), row.eventKey(), keyed));
         return result;
     }
 
+    private static void release(InboxSession session, NewMessage message, long row, @Nullable String dedupKey) {
+        if (dedupKey != null) {
+            session.inbox()
+                    .releaseKeys(
+                            message.channel(), List.of(new CleanupMapper.Finished(row, message.messageId(), dedupKey)));
+        }
+    }
+
     /**
-     * Replaces a row's content, and derives its keys as for a new message. The original content keeps its deduplication
-     * key, so that a copy of it is still a duplicate. Requires the lock of the row's current lane.
+     * Replaces a row's content, and derives its keys as for a new message. An exact copy of the original content is still a
+     * duplicate. Requires the lock of the row's current lane.
      *
      * @return the message with its new keys, or the id of the message that it duplicates
      */
@@ -168,51 +204,28 @@ public final class MessageStore {
                 Objects.requireNonNull(session.operators().content(row.id())).body());
         ActionMapper.DedupKeys held = actions.dedupKeys(row.id());
         String current = held.current();
-        if (current != null && !current.equals(held.original())) {
-            session.inbox()
-                    .releaseKeys(
-                            row.channel(), List.of(new CleanupMapper.Finished(row.id(), row.messageId(), current)));
+        if (!Objects.equals(current, held.original())) {
+            release(session, edited, row.id(), current);
         }
         actions.edit(row.id(), edited);
 
         // Do not park for a conflict with the row's own original, or for one that the row was already parked for.
         String wanted = edited.dedupKey();
-        boolean accepted = wanted != null
-                && (wanted.equals(held.original())
-                        || conflictKey(wanted, held.bodyHash(), row.eventKey()).equals(current));
-        Deduplicated result = takeKeyAgain(session, edited, accepted ? new KeyPolicy(policy.window(), false) : policy);
+        boolean keepsKey = wanted != null && wanted.equals(held.original());
+        boolean accepted = keepsKey
+                || (wanted != null
+                        && DeduplicationKeys.conflictKey(wanted, held.bodyHash(), row.eventKey())
+                                .equals(current));
+        Deduplicated result = keys(session, row.channel(), accepted ? new KeyPolicy(policy.window(), false) : policy)
+                .takeAgain(edited);
         if (accepted && !result.fresh().isEmpty()) {
-            result = fresh(edited, result.fresh().get(0).dedupKey());
+            result = Deduplicated.of(withKey(edited, result.fresh().get(0).dedupKey()));
         }
         NewMessage keyed = result.fresh().isEmpty()
-                ? withKey(edited, null)
+                ? withKey(edited, keepsKey ? wanted : null)
                 : result.fresh().get(0);
         move(session, row.id(), row.lane(), row.eventKey(), keyed);
         return result;
-    }
-
-    /** Deduplicates a message that is already stored. If its own row holds the key, it is not a duplicate. */
-    private Deduplicated takeKeyAgain(InboxSession session, NewMessage message, KeyPolicy policy) {
-        if (message.dedupKey() == null) {
-            return fresh(message, null);
-        }
-        Deduplicated result = deduplicateByKey(session, message.channel(), policy, List.of(message), new ArrayList<>());
-        return result.duplicateIds().contains(message.messageId())
-                ? fresh(message, ownKey(session, message, policy))
-                : result;
-    }
-
-    /** Returns the key that the message's own row holds: its conflict key or its plain deduplication key. */
-    private @Nullable String ownKey(InboxSession session, NewMessage message, KeyPolicy policy) {
-        Holder conflict = holders(session, message.channel(), policy.window(), List.of(message))
-                .get(conflictKey(message));
-        return conflict != null && conflict.messageId().equals(message.messageId())
-                ? conflict.dedupKey()
-                : message.dedupKey();
-    }
-
-    private static Deduplicated fresh(NewMessage message, @Nullable String dedupKey) {
-        return new Deduplicated(List.of(withKey(message, dedupKey)), List.of(), List.of());
     }
 
     private static NewMessage withKey(NewMessage message, @Nullable String dedupKey) {
@@ -251,11 +264,15 @@ public final class MessageStore {
     public Deduplicated deduplicate(
             InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
         // Read first: inserting a duplicate of a row that is being correlated would wait for that transaction.
-        Deduplicated byId = new Redeliveries(session.inbox(), withPredecessors(channel), tolerance).separate(messages);
+        Deduplicated byId = Redeliveries.separate(session, withPredecessors(channel), tolerance, messages);
         if (byId.fresh().stream().allMatch(message -> message.dedupKey() == null)) {
             return byId;
         }
-        return deduplicateByKey(session, channel, policy, byId.fresh(), byId.duplicateIds());
+        return keys(session, channel, policy).take(byId.fresh(), byId.duplicateIds());
+    }
+
+    private DeduplicationKeys keys(InboxSession session, ChannelId channel, KeyPolicy policy) {
+        return new DeduplicationKeys(session, withPredecessors(channel), policy);
     }
 
     /** Returns the channel's predecessors, then the channel itself. It comes last so that its rows take precedence. */
@@ -263,123 +280,6 @@ public final class MessageStore {
         List<ChannelId> all = new ArrayList<>(predecessors.apply(channel));
         all.add(channel);
         return all;
-    }
-
-    // ---- Deduplication keys. Each is a row in FLW_PUBSUB_DEDUP, whose primary key admits only one of two writers. New
-    // messages take their keys in sorted order, before their lanes and rows are inserted, to avoid deadlocks.
-
-    /**
-     * Deduplicates messages by their deduplication keys, and takes the keys of the new ones.
-     *
-     * @param duplicateIds collects, for each duplicate, the id of the message that holds its key
-     * @return the new messages in their original order; one that conflicts with an earlier message has its conflict key
-     *     and the reason {@code DUPLICATE_CONFLICT}
-     */
-    private Deduplicated deduplicateByKey(
-            InboxSession session,
-            ChannelId channel,
-            KeyPolicy policy,
-            List<NewMessage> messages,
-            List<String> duplicateIds) {
-        Map<String, Holder> holders = holders(session, channel, policy.window(), messages);
-        List<String> ignoredConflicts = new ArrayList<>();
-        List<NewMessage> fresh = new ArrayList<>();
-        Map<String, NewMessage> taken = new TreeMap<>();
-        for (NewMessage message : messages) {
-            NewMessage own = message;
-            Holder first = holders.get(own.dedupKey());
-            if (first == null && own.dedupKey() != null) {
-                // The message that this one conflicted with may have released the key. A copy of the conflicting
-                // message is still a duplicate.
-                first = holders.get(conflictKey(message));
-            }
-            if (first != null && difference(message, first) != null && policy.ignoreConflicts()) {
-                ignoredConflicts.add(conflict(message, first));
-            } else if (first != null && difference(message, first) != null) {
-                String id = message.messageId();
-                own = NewMessages.with(
-                        message, id, conflictKey(message), Reason.DUPLICATE_CONFLICT, conflict(message, first));
-                first = holders.get(own.dedupKey());
-            }
-            String key = own.dedupKey();
-            if (first != null) {
-                duplicateIds.add(first.messageId());
-            } else {
-                fresh.add(own);
-                if (key != null) {
-                    holders.put(key, new Holder(key, own.messageId(), null, own.bodyHash(), own.eventKey(), false));
-                    taken.put(key, own);
-                }
-            }
-        }
-        if (!taken.isEmpty()) {
-            session.inbox().takeKeys(taken.values());
-        }
-        return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
-    }
-
-    /**
-     * Returns the holders of these messages' deduplication and conflict keys. Releases the channel's keys that have
-     * become free.
-     */
-    private Map<String, Holder> holders(
-            InboxSession session, ChannelId channel, Duration window, List<NewMessage> messages) {
-        Set<String> keys = new TreeSet<>();
-        for (NewMessage message : messages) {
-            if (message.dedupKey() != null) {
-                keys.add(message.dedupKey());
-                keys.add(conflictKey(message));
-            }
-        }
-        long micros = TimeUnit.MICROSECONDS.convert(window);
-        Map<String, Holder> holders = new HashMap<>();
-        List<Holder> free = new ArrayList<>();
-        for (ChannelId each : withPredecessors(channel)) {
-            for (Holder holder : session.inbox().keyHolders(each, keys, micros)) {
-                if (!holder.free()) {
-                    holders.put(holder.dedupKey(), holder);
-                } else if (each.equals(channel)) {
-                    free.add(holder);
-                }
-            }
-        }
-        if (!free.isEmpty()) {
-            session.inbox().releaseKeys(channel, free);
-        }
-        return holders;
-    }
-
-    /**
-     * Returns the key that a conflicting message holds, so that it is parked only once however often it is published.
-     */
-    private static String conflictKey(NewMessage message) {
-        return conflictKey(message.dedupKey(), message.bodyHash(), message.eventKey());
-    }
-
-    private static String conflictKey(@Nullable String dedupKey, String bodyHash, @Nullable String eventKey) {
-        return Keys.column(dedupKey + "#" + bodyHash + "#" + eventKey);
-    }
-
-    /**
-     * Names the part in which a message differs from the holder of its key; null for a duplicate. If either event is
-     * unknown, only the content is compared. An event id is a duplicate whatever the content.
-     */
-    private static @Nullable String difference(NewMessage message, Holder first) {
-        String event = message.eventKey();
-        if (first.dedupKey().startsWith(NewMessage.EVENT_ID_KEY)) {
-            return null;
-        } else if (event != null && first.eventKey() != null && !event.equals(first.eventKey())) {
-            return "event";
-        } else if (!NewMessages.hasBodyOf(message, first.bodyHash())) {
-            return "body";
-        }
-        return message.bodyHash().equals(first.bodyHash()) ? null : "header payload";
-    }
-
-    private static String conflict(NewMessage message, Holder first) {
-        String row = first.rowId() == null ? "" : " (row " + first.rowId() + ")";
-        return "Message " + message.messageId() + " has the deduplication key of message " + first.messageId() + row
-                + ", which came first, but another " + difference(message, first);
     }
 
     /** Counts the open and waiting rows of a channel, each up to the limit. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.store.CleanupMapper.Finished;
 import io.github.flowablepubsub.support.Micros;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
  * <p>An id is unique only within a topic, and an emulator reuses ids after a restart. The publish time must therefore
  * be equal too, or close if the content is equal: Pub/Sub's internal publish retries share the id but not the time. A
  * different message with a known id is stored as {@code ID#MICROS}.
+ *
+ * <p>A row that was discarded for lack of a receiver blocks no copy, so that a seek can replay its message. The new row gets the id, and the old one stays as {@code ID#discarded-ROW} until its retention ends.
  */
 final class Redeliveries {
     private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
@@ -38,18 +41,45 @@ final class Redeliveries {
     private final List<NewMessage> fresh = new ArrayList<>();
     private final List<String> duplicateIds = new ArrayList<>();
 
-    /**
-     * Creates the detector for one batch.
-     *
-     * @param channels the channels whose rows are compared, with the storing channel last
-     */
-    Redeliveries(InboxMapper inbox, List<ChannelId> channels, Duration tolerance) {
+    private Redeliveries(InboxMapper inbox, List<ChannelId> channels, Duration tolerance) {
         this.inbox = inbox;
         this.channels = channels;
         this.tolerance = tolerance;
     }
 
-    MessageStore.Deduplicated separate(List<NewMessage> messages) {
+    /**
+     * Separates new messages from redelivered ones.
+     *
+     * @param channels the channels whose rows are compared, with the storing channel last
+     */
+    static MessageStore.Deduplicated separate(
+            InboxSession session, List<ChannelId> channels, Duration tolerance, List<NewMessage> messages) {
+        MessageStore.Deduplicated result = new Redeliveries(session.inbox(), channels, tolerance).separate(messages);
+        if (result.duplicateIds().isEmpty()) {
+            return result;
+        }
+        boolean released = false;
+        for (ChannelId channel : channels) {
+            released |= releaseUnreceived(session, channel, Set.copyOf(result.duplicateIds()));
+        }
+        return released ? new Redeliveries(session.inbox(), channels, tolerance).separate(messages) : result;
+    }
+
+    /** Releases the ids and keys of the rows that were discarded for lack of a receiver. Returns whether there were any. */
+    private static boolean releaseUnreceived(InboxSession session, ChannelId channel, Set<String> messageIds) {
+        List<Finished> rows = session.inbox().unreceived(channel, messageIds);
+        if (rows.isEmpty()) {
+            return false;
+        }
+        session.inbox().releaseMessageIds(rows);
+        List<Finished> keys = new ArrayList<>(rows);
+        keys.addAll(
+                session.actions().originalKeys(rows.stream().map(Finished::id).toList()));
+        session.inbox().releaseKeys(channel, keys);
+        return true;
+    }
+
+    private MessageStore.Deduplicated separate(List<NewMessage> messages) {
         Set<String> ids = messages.stream().map(NewMessage::messageId).collect(Collectors.toSet());
         for (ChannelId channel : channels) {
             inbox.known(channel, ids).forEach(row -> taken.put(row.messageId(), row.publishedAt()));

@@ -39,6 +39,27 @@
         select <include refid="publication"/> and MESSAGE_ID_ between #{first} and #{last}
     </select>
 
+    <!-- A row that was discarded for lack of a receiver. Nobody has decided on it, so it blocks no later copy. -->
+    <sql id="isUnreceived">
+        ${row}.STATE_ = 'DISCARDED' and ${row}.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and ${row}.FINISHED_BY_ is null
+    </sql>
+
+    <!-- The "case" keeps the planner from an index on STATE_, which would read all of a channel's discarded rows. -->
+    <select id="unreceived" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true">
+        select i.ID_, i.MESSAGE_ID_, i.DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX i
+        where i.CHANNEL_KEY_ = #{channel.key} and i.CHANNEL_TENANT_ID_ = #{channel.tenantId} and i.MESSAGE_ID_ in
+        <foreach collection="messageIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+            and case when <include refid="isUnreceived"><property name="row" value="i"/></include> then 1 else 0 end = 1
+    </select>
+
+    <!-- The condition on MESSAGE_ID_ skips a row that another node has just released. -->
+    <update id="releaseMessageIds">
+        update ${prefix}FLW_PUBSUB_INBOX set MESSAGE_ID_ = concat(MESSAGE_ID_, '#discarded-', ID_) where ID_ in
+        <foreach collection="rows" item="r" open="(" separator="," close=")">#{r.id}</foreach>
+        and MESSAGE_ID_ in
+        <foreach collection="rows" item="r" open="(" separator="," close=")">#{r.messageId}</foreach>
+    </update>
+
     <update id="rekey">
         update ${prefix}FLW_PUBSUB_INBOX
         set TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
@@ -62,10 +83,10 @@
     <select id="keyHolders" resultType="io.github.flowablepubsub.store.InboxMapper$Holder" flushCache="true">
         <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then i.ORIGINAL_HASH_ else i.BODY_HASH_ end BODY_HASH_,
             case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then null else i.EVENT_KEY_ end EVENT_KEY_,
+            i.TENANT_ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then 1 else 0 end ORIGINAL_,
             case when i.ID_ is null or (i.STATE_ in ('DONE', 'DISCARDED')
                     and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
-                or (i.STATE_ = 'DISCARDED' and i.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION')
-                    and i.FINISHED_BY_ is null)
+                or (<include refid="isUnreceived"><property name="row" value="i"/></include>)
                 then 1 else 0 end FREE_
         from ${prefix}FLW_PUBSUB_DEDUP d left join ${prefix}FLW_PUBSUB_INBOX i
             on i.CHANNEL_KEY_ = d.CHANNEL_KEY_ and i.CHANNEL_TENANT_ID_ = d.CHANNEL_TENANT_ID_
@@ -80,6 +101,16 @@
             (#{m.channel.key}, #{m.channel.tenantId}, #{m.dedupKey}, #{m.messageId})
         </foreach>
     </insert>
+
+    <update id="replaceKey">
+        update ${prefix}FLW_PUBSUB_DEDUP set DEDUP_KEY_ = #{key}
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and DEDUP_KEY_ = #{holder.dedupKey} and MESSAGE_ID_ = #{holder.messageId}
+    </update>
+
+    <update id="setOriginalKey">
+        update ${prefix}FLW_PUBSUB_INBOX set ORIGINAL_DEDUP_KEY_ = #{key} where ID_ = #{id}
+    </update>
 
     <delete id="releaseKeys">
         delete from ${prefix}FLW_PUBSUB_DEDUP
@@ -307,7 +338,7 @@
 
     <select id="expired" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
         <include refid="predecessors"/>
-            and n.STATE_ = 'DISCARDED' and n.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and n.FINISHED_BY_ is null
+            and <include refid="isUnreceived"><property name="row" value="n"/></include>
         order by n.ID_ desc
     </select>
 

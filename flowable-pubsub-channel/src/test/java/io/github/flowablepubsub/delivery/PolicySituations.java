@@ -226,6 +226,13 @@ final class PolicySituations {
     }
 
     private void repeated() {
+        situations.put("discarded as nobody waits, then an instance comes, then replayed by a seek", c -> {
+            String id = c.in("DISCARDED", c.completed());
+            lab.server.awaitEmpty(c.channel + "-sub", Duration.ofSeconds(60));
+            c.instance();
+            lab.server.redeliver(c.channel + "-sub");
+            return id;
+        });
         situations.put("the same was published before under another id", c -> {
             c.in("WAITING", c.completed());
             return c.completed();

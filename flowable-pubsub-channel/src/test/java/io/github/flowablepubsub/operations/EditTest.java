@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.InboxTable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -108,6 +109,7 @@ class EditTest {
         assertThat(result).isEqualTo(new RepairResult.Done(wrong.id(), MessageState.DISCARDED));
         assertThat(lab.message(wrong.messageId(), "DISCARDED").error())
                 .contains("Duplicate of message " + correction.messageId());
+        assertThat(lab.message(publish("A-1", "third"), "PARKED").reason()).isEqualTo("DUPLICATE_CONFLICT");
     }
 
     @Test
@@ -139,6 +141,41 @@ class EditTest {
         assertThat(conflict.jobId()).isNotNull();
         lab.operator.retry(conflict.seen(), "erika");
         lab.message(typo.messageId(), "DONE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"park", "ignore"})
+    void theOriginalOfACorrectedKeyBlocksOnlyItsExactCopies(String onConflict) {
+        lab.channel("orders", "{'deduplication': {'key': 'correlationKey', 'onConflict': '" + onConflict + "'}}");
+        lab.start("4711");
+        InboxMessage typo = park(publish("4712", "mistyped"));
+        edit(typo, body("paid", "4711", "mistyped"));
+        lab.message(typo.messageId(), "DONE");
+        lab.start("4712");
+
+        publish("4712", "real");
+        soon().untilAsserted(() -> assertThat(lab.billed).containsExactly("4711 mistyped", "4712 real"));
+
+        publish("4712", "mistyped");
+        publish("4712", "real");
+        soon().until(() -> lab.stats("orders").unacked() == 0);
+        assertThat(lab.inbox.rows()).as("both are copies").hasSize(2);
+
+        publish("4712", "contradicts the real one");
+        soon().until(() -> lab.stats("orders").unacked() == 0);
+        assertThat(lab.inbox.rows("ID_ > " + typo.id()))
+                .extracting(InboxTable.Row::reason)
+                .containsExactly(
+                        onConflict.equals("park") ? new String[] {null, "DUPLICATE_CONFLICT"} : new String[] {null});
+    }
+
+    @Test
+    void anEditThatKeepsTheKeyDoesNotFreeIt() {
+        lab.channel("orders", BY_KEY);
+        InboxMessage wrong = park(publish("A-1", "wrong"));
+        edit(wrong, body("paid", "A-1", "right"));
+
+        assertThat(lab.message(publish("A-1", "third"), "PARKED").reason()).isEqualTo("DUPLICATE_CONFLICT");
     }
 
     private String publish(String order, String text) {

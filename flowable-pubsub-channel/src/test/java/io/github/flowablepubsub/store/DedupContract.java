@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.retention.Retention;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Future;
@@ -201,6 +203,58 @@ interface DedupContract {
                 message(channel, "14", "by hand", "b"));
         assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "12");
         assertThat(stored.duplicateIds()).containsExactly("3", "4");
+    }
+
+    /** A seek delivers the same id and publish time again. */
+    @Test
+    default void aReplayIsAcceptedIfItsMessageWasDiscardedForLackOfAReceiver() {
+        ChannelId channel = bench().newChannel();
+        NewMessage[] messages = {
+            message(channel, "1", "unheard", "b"),
+            InboxBench.message(channel, "2", "without key"),
+            message(channel, "3", "filtered", "b"),
+            message(channel, "4", "by hand", "b")
+        };
+        store(channel, messages);
+        discard(channel, "3", "FILTERED", "null");
+        discard(channel, "4", "NO_MATCH", "'erika'");
+
+        for (int seek = 0; seek < 2; seek++) {
+            discard(channel, "1", "NO_MATCH", "null");
+            discard(channel, "2", "NO_EVENT_DEFINITION", "null");
+            Deduplicated replayed = store(channel, messages);
+            assertThat(replayed.fresh()).extracting(NewMessage::messageId).containsExactly("1", "2");
+            assertThat(replayed.duplicateIds()).containsExactly("3", "4");
+            assertThat(store(channel, messages).fresh())
+                    .as("their new rows are open")
+                    .isEmpty();
+        }
+
+        assertThat(rows(channel)).as("the discarded rows stay").hasSize(8);
+        assertThat(store(channel, message(channel, "5", "unheard", "b")).duplicateIds())
+                .containsExactly("1");
+    }
+
+    @Test
+    default void anOriginalGivesUpTheKeyThatAnEditHasReplaced_andRetentionRemovesTheRest() {
+        ChannelId channel = bench().newChannel();
+        store(channel, message(channel, "1", "4712", "typo"));
+        long row = rows(channel).get(0).id();
+        bench().call(session -> bench().store
+                .edit(
+                        session,
+                        Objects.requireNonNull(session.operators().message(row)),
+                        message(channel, "1", "4711", "corrected"),
+                        new MessageStore.KeyPolicy(WINDOW, false)));
+
+        Deduplicated stored =
+                store(channel, message(channel, "2", "4712", "typo"), message(channel, "3", "4712", "real"));
+
+        assertThat(stored.duplicateIds()).containsExactly("1");
+        assertThat(stored.fresh()).extracting(NewMessage::state).containsExactly(MessageState.OPEN);
+        finish(channel, "1", "DONE", 2);
+        new Retention(bench().transactions).step(channel, WINDOW, WINDOW);
+        assertThat(held(channel)).as("the real message's").isEqualTo(1);
     }
 
     private void discard(ChannelId channel, String id, String reason, String by) {
