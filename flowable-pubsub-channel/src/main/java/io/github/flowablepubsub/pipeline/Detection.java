@@ -99,7 +99,8 @@ record Detection(
                 && CloudEvents.TYPE.equals(config.eventKeyAttribute())
                 && message.getHeaders().containsKey(CloudEvents.TYPE)
                 && detection != null
-                && ("type".equals(detection.jsonField()) || "/type".equals(detection.jsonPointerExpression()));
+                && ("type".equals(detection.jsonField()) || "/type".equals(detection.jsonPointerExpression()))
+                && CloudEvents.isBinaryMode(message.getHeaders().keySet(), body);
     }
 
     @Nullable

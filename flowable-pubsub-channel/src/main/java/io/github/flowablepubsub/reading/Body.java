@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import io.github.flowablepubsub.Internal;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,9 @@ import org.w3c.dom.Document;
 /** The body of one message. Decoded on demand, and only as far as needed. Not thread safe. */
 @Internal
 public abstract class Body {
+    /** Why values that were read may not be what the publisher means: cause and fix, without the value. */
+    final Map<Location, String> doubts = new HashMap<>();
+
     Body() {}
 
     /** Wraps the result of an application's deserializer, so that mapping applies to JSON and XML trees. */
@@ -57,6 +61,11 @@ public abstract class Body {
 
     /** Throws {@link UnreadableException} if the value at the path exists but is not an object with fields. */
     void requireObject(String path) {}
+
+    /** Returns the limits for JSON that is embedded in a text of this message. */
+    Limits limits() {
+        return Limits.NONE;
+    }
 
     /** Feeds the names in the body to a search for missing fields. */
     void search(FieldSearch search) {}

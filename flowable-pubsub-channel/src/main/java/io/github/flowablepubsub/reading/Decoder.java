@@ -18,8 +18,7 @@ public interface Decoder {
     /** Returns a JSON decoder with the syntax extensions that the engine's own deserializer accepts. */
     static Decoder json(Consumer<String> engineDeserializer) {
         JsonFactory syntax = JsonSyntax.acceptedBy(engineDeserializer);
-        return (body, attributes, limits) ->
-                new JsonBody(JsonSource.of(Compression.inflateText(body, limits), syntax), limits);
+        return (body, attributes, limits) -> JsonBody.of(Compression.inflateText(body, limits), syntax, limits);
     }
 
     /** Returns an XML decoder that refuses document type declarations. */

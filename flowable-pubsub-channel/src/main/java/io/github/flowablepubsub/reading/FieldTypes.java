@@ -30,6 +30,10 @@ public final class FieldTypes {
         return type != null && STANDARD.contains(type);
     }
 
+    static boolean isNumber(@Nullable String type) {
+        return "integer".equals(type) || "long".equals(type) || "double".equals(type);
+    }
+
     /**
      * Converts a value to its field's declared type. A type that Flowable does not know gets the text, as it does in
      * Flowable.

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.flowable.eventregistry.api.FlowableEventInfo;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -31,6 +32,9 @@ public final class FlowableJson {
     private static final Class<?> NODE =
             method(StringToJsonDeserializer.class, "deserialize", Object.class).getReturnType();
     private static final boolean JACKSON_3 = NODE.getName().startsWith("tools.");
+    /** The deepest tree that the engine's Jackson writes and reads by default. */
+    static final int MAX_DEPTH = JACKSON_3 ? 500 : 1000;
+
     private static final Object FACTORY = factory();
     private static final Constructor<?> OBJECT = constructor(nodeType("ObjectNode"), FACTORY.getClass(), Map.class);
     private static final Constructor<?> ARRAY = constructor(nodeType("ArrayNode"), FACTORY.getClass(), int.class);
@@ -47,6 +51,7 @@ public final class FlowableJson {
     private static final Method DOUBLE = method(nodeType("DoubleNode"), "valueOf", double.class);
     private static final Method DECIMAL = method(nodeType("DecimalNode"), "valueOf", BigDecimal.class);
 
+    private static final Method TEXT_VALUE = method(NODE, JACKSON_3 ? "stringValue" : "textValue");
     private static final Method DECIMAL_VALUE = method(NODE, "decimalValue");
     private static final Method EXTRACT = named(DefaultInboundEventProcessingPipeline.class, "extractPayload");
 
@@ -58,19 +63,47 @@ public final class FlowableJson {
     }
 
     /** Returns whether a JSON tree contains a {@code BigDecimal} number that matches the predicate. */
-    static boolean anyDecimal(Object node, Predicate<BigDecimal> matches) {
-        if (DECIMAL.getDeclaringClass().isInstance(node)) {
-            return call(DECIMAL_VALUE, node) instanceof BigDecimal number && matches.test(number);
+    static boolean anyDecimal(Object tree, Predicate<BigDecimal> matches) {
+        return any(
+                tree,
+                0,
+                (node, level) -> DECIMAL.getDeclaringClass().isInstance(node)
+                        && call(DECIMAL_VALUE, node) instanceof BigDecimal number
+                        && matches.test(number));
+    }
+
+    static boolean anyText(Object tree, Predicate<String> matches) {
+        return any(tree, 0, (node, level) -> unquoted(node) instanceof String text && matches.test(text));
+    }
+
+    static boolean isTooDeep(Object tree) {
+        return any(
+                tree,
+                0,
+                (node, level) -> level == MAX_DEPTH
+                        && (OBJECT.getDeclaringClass().isInstance(node)
+                                || ARRAY.getDeclaringClass().isInstance(node)));
+    }
+
+    private static boolean any(Object node, int level, BiPredicate<Object, Integer> matches) {
+        if (matches.test(node, level)) {
+            return true;
         }
         for (Object child : (Iterable<?>) node) {
-            if (anyDecimal(child, matches)) {
+            if (any(child, level + 1, matches)) {
                 return true;
             }
         }
         return false;
     }
 
-    static boolean isNode(Object value) {
+    /** Returns the string of a JSON text node, and any other value as it is. */
+    public static Object unquoted(Object value) {
+        return TEXT.getDeclaringClass().isInstance(value) ? Objects.requireNonNull(call(TEXT_VALUE, value)) : value;
+    }
+
+    /** Returns whether the value is a node of the engine's Jackson version. */
+    public static boolean isNode(Object value) {
         return NODE.isInstance(value);
     }
 

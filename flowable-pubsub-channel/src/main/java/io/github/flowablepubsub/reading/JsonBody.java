@@ -1,92 +1,121 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON body, whose fields may be encoded in an envelope: a CloudEvent's {@code data_base64}, or Debezium's decimals.
- * The whole body stays as it was published.
+ * A JSON body, whose fields may be encoded in an envelope: a CloudEvent's {@code data_base64}, or Debezium's decimals
+ * and times. The whole body stays as it was published.
  */
 final class JsonBody extends TreeBody {
 
-    private static final String PAYLOAD = "/payload";
-    private static final Location SCHEMA = Location.at("/schema");
-    private static final Location SCHEMA_TYPE = Location.at("/schema/type");
-    private static final Location SPEC_VERSION = Location.at("/specversion");
     private static final Location DATA = Location.at(CloudEvents.DATA);
     private static final Location DATA_BASE64 = Location.at("/data_base64");
 
-    private final JsonSource source;
-    private final Limits limits;
-    private @Nullable TreeBody decodedData;
+    private final TreeSource source;
+    private final JsonFactory syntax;
+    private boolean searchesEnvelopes;
+    private @Nullable TreeBody decodedValues;
+    private @Nullable JsonBody decodedData;
 
-    JsonBody(JsonSource source, Limits limits) {
+    static JsonBody of(byte[] json, JsonFactory syntax, Limits limits) {
+        return new JsonBody(JsonSource.of(json, syntax), ConnectEnvelopes.mayBeIn(json), syntax, limits);
+    }
+
+    private JsonBody(TreeSource source, boolean searchesEnvelopes, JsonFactory syntax, Limits limits) {
         super(source, limits);
         this.source = source;
-        this.limits = limits;
+        this.searchesEnvelopes = searchesEnvelopes;
+        this.syntax = syntax;
+    }
+
+    /** Returns whether fields were read with the schema of Kafka Connect. */
+    boolean hasConnectSchema() {
+        return decodedValues != null || (decodedData != null && decodedData.hasConnectSchema());
     }
 
     @Override
     Map<Location, Value> find(Collection<Location> locations) {
-        List<Location> inData = within(CloudEvents.DATA, locations);
-        List<Location> inPayload = within(PAYLOAD, locations);
-        if ((inData.isEmpty() && inPayload.isEmpty()) || isChangedByBean()) { // a bean may have decoded the values
+        if (locations.isEmpty() || isChangedByBean()) { // a bean may have decoded the values
             return super.find(locations);
         }
-        // Look for the envelopes in the same pass, so that other bodies need no second one.
+        List<Location> inData = locations.stream()
+                .filter(location -> location.isWithin(CloudEvents.DATA))
+                .toList();
+        if (inData.isEmpty()) {
+            return findDecoded(locations);
+        }
+        // Look for data_base64 in the same pass, so that other bodies need no second one.
         List<Location> wanted = new ArrayList<>(locations);
-        wanted.addAll(inData.isEmpty() ? List.of() : List.of(SPEC_VERSION, DATA, DATA_BASE64));
-        wanted.addAll(inPayload.isEmpty() ? List.of() : List.of(SCHEMA, SCHEMA_TYPE));
-        Map<Location, Value> found = new HashMap<>(super.find(wanted));
-        if (!inData.isEmpty()) {
-            decodeData(inData, found);
+        wanted.addAll(List.of(CloudEvents.SPEC_VERSION, DATA_BASE64));
+        Map<Location, Value> found = findDecoded(wanted);
+        Value base64 = found.get(DATA_BASE64);
+        if (base64 != null && base64.text() != null && found.containsKey(CloudEvents.SPEC_VERSION) && lacksData()) {
+            found.putAll(findInBase64(base64.text(), inData));
         }
-        if (!inPayload.isEmpty()) {
-            decodeDecimals(inPayload, found);
-        }
-        found.keySet().retainAll(locations);
+        found.keySet().retainAll(new HashSet<>(locations));
         return found;
     }
 
-    private static List<Location> within(String pointer, Collection<Location> locations) {
-        return locations.stream().filter(location -> location.isWithin(pointer)).toList();
+    private Map<Location, Value> findDecoded(Collection<Location> locations) {
+        if (searchesEnvelopes) {
+            TreeSource decoded = ConnectEnvelopes.decode(source, limits());
+            decodedValues = decoded == null ? null : new TreeBody(decoded, limits());
+            searchesEnvelopes = false;
+        }
+        if (decodedValues == null) {
+            return super.find(locations);
+        }
+        Map<Location, Value> found = new HashMap<>(decodedValues.find(locations));
+        super.find(locations).forEach((location, published) -> {
+            if (published.kind() == Kind.NUMBER) {
+                found.computeIfPresent(location, (any, value) -> value.withNumber(published));
+            }
+        });
+        return found;
     }
 
-    private void decodeData(List<Location> locations, Map<Location, Value> found) {
-        String base64 = text(found.get(DATA_BASE64));
-        Value data = found.get(DATA);
-        if (base64 == null || !found.containsKey(SPEC_VERSION) || (data != null && data.kind() != Kind.NULL)) {
-            return;
-        }
+    private boolean lacksData() {
+        Value data = super.find(List.of(DATA)).get(DATA);
+        return data == null || data.kind() == Kind.NULL;
+    }
+
+    private Map<Location, Value> findInBase64(String base64, List<Location> locations) {
         if (decodedData == null) {
-            decodedData = CloudEvents.decodeData(base64, source.syntax(), limits);
+            decodedData = decodeData(base64);
         }
         if (decodedData != null) {
-            found.putAll(decodedData.find(locations));
+            return decodedData.findDecoded(locations);
         } else if (locations.stream().anyMatch(location -> !location.pointer().equals(CloudEvents.DATA))) {
             throw new UnreadableException("The CloudEvent's data_base64 does not hold JSON within the channel's limits;"
                     + " publish JSON data, or map /data_base64 to a string field");
         }
+        return Map.of();
     }
 
-    private void decodeDecimals(List<Location> locations, Map<Location, Value> found) {
-        Value schema = found.get(SCHEMA);
-        if (schema == null || !"struct".equals(text(found.get(SCHEMA_TYPE)))) {
-            return;
+    /** Returns a body that has the decoded JSON as its member {@code data}; null if it is not JSON within the limits. */
+    private @Nullable JsonBody decodeData(String base64) {
+        try {
+            byte[] json = Base64.getDecoder().decode(base64);
+            JsonSource data = JsonSource.of(json, syntax);
+            TreeSource event = visitor -> {
+                visitor.begin(null, Kind.OBJECT);
+                data.accept("data", visitor);
+                visitor.end();
+            };
+            JsonBody body = new JsonBody(event, ConnectEnvelopes.mayBeIn(json), syntax, limits());
+            body.validate();
+            return body;
+        } catch (IllegalArgumentException | UnreadableException notJson) {
+            return null;
         }
-        TreeSource decoded = ConnectDecimals.decode(source, schema.json().get().toString());
-        if (decoded != null) {
-            locations.forEach(found::remove);
-            found.putAll(new TreeBody(decoded, limits).find(locations));
-        }
-    }
-
-    private static @Nullable String text(@Nullable Value value) {
-        return value == null ? null : value.text();
     }
 
     @Override

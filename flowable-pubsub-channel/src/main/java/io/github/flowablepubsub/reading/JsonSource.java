@@ -66,6 +66,19 @@ record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
         }
     }
 
+    /** Streams the text, and returns whether it is exactly one JSON value. */
+    boolean isValid(TreeVisitor visitor) {
+        try (JsonParser parser = syntax.createParser(text.openStream())) {
+            if (parser.nextToken() == null) {
+                return false;
+            }
+            stream(parser, null, visitor);
+            return parser.nextToken() == null;
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
     private static void stream(JsonParser parser, @Nullable String rootName, TreeVisitor visitor) throws IOException {
         Supplier<String> text = () -> currentText(parser);
         String name = rootName;

@@ -10,21 +10,26 @@ import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.variable.service.impl.persistence.entity.TransientVariableInstance;
 
-/** Guards {@code json} fields against the process engine, which by default loads the decimals of a variable as doubles. */
+/** Guards {@code json} fields against the process engine, which limits their depth, and by default loads decimals as doubles. */
 @Internal
 public final class JsonVariables {
     private static final String PROBE = "1.123456789012345678";
 
     private JsonVariables() {}
 
-    /** Refuses a field with a number that the process would see rounded. A full payload is an archive of the body, and is stored exactly. */
+    /** Refuses a field that can't be stored, or has a number that the process would see rounded. A full payload is an archive of the body, and is stored exactly. */
     public static void requireExact(
             Collection<EventPayloadInstance> fields, EventRegistryEngineConfiguration registry) {
         for (EventPayloadInstance field : fields) {
             Object value = field.getValue();
-            if (value != null
-                    && FlowableJson.isNode(value)
-                    && !field.getEventPayloadDefinition().isFullPayload()
+            if (value == null || !FlowableJson.isNode(value)) {
+                continue;
+            }
+            if (FlowableJson.isTooDeep(value)) {
+                throw new UnreadableException("Field " + field.getDefinitionName() + " is nested more than "
+                        + FlowableJson.MAX_DEPTH + " levels deep, which Flowable can't store, whatever"
+                        + " consumer.limits.maxDepth allows. Fix the publisher, or map a part of the value");
+            } else if (!field.getEventPayloadDefinition().isFullPayload()
                     && FlowableJson.anyDecimal(value, JsonVariables::exceedsDouble)
                     && engineRounds(registry)) {
                 throw new UnreadableException("Field " + field.getDefinitionName()

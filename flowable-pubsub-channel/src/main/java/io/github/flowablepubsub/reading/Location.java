@@ -28,4 +28,9 @@ public record Location(String path, @Nullable String child) {
     boolean isWithin(String pointer) {
         return path.isEmpty() ? pointer.equals("/" + child) : (path + "/").startsWith(pointer + "/");
     }
+
+    /** Returns whether this location in a JSON body is at or below a member of the given name. */
+    boolean hasStep(String name) {
+        return name.equals(child) || (path + "/").contains("/" + name + "/");
+    }
 }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
@@ -20,11 +21,15 @@ import org.jspecify.annotations.Nullable;
 public final class PayloadReader {
     private static final int MAX_DIAGNOSED = 3;
 
+    /** JSON null, or the start of an object, array or string. Other text, such as {@code 007} or {@code 4711}, stays text. */
+    private static final Pattern EMBEDDED_JSON = Pattern.compile("null$|\\s*+[{\\[\"]");
+
     private final EventModel event;
     private final Mapping mapping;
     private final Body body;
     private final Map<String, String> attributes;
     private final Map<String, EventPayloadInstance> payload = new HashMap<>();
+    private long embeddedTokens;
 
     public PayloadReader(EventModel event, Mapping mapping, Body body, Map<String, String> attributes) {
         this.event = event;
@@ -87,7 +92,29 @@ public final class PayloadReader {
     }
 
     private Value shaped(EventPayload field, Value value) {
-        return mapping.isList(field) ? value.asList() : value;
+        if (value.number() != null && FieldTypes.isNumber(field.getType())) {
+            return value.number();
+        }
+        Value parsed = "json".equals(field.getType()) ? withEmbeddedJson(value) : value;
+        return mapping.isList(field) ? parsed.asList() : parsed;
+    }
+
+    /** Parses the text of an XML element or an attribute if it is JSON, which is how a {@code json} field is sent there. */
+    private Value withEmbeddedJson(Value value) {
+        String text = value.text();
+        if (text == null
+                || !EMBEDDED_JSON.matcher(text).lookingAt()
+                || !(value.json().get() instanceof String)) {
+            return value;
+        }
+        JsonSource json = JsonSource.of(text);
+        TreeVisitor counter = new TreeVisitor(body.limits());
+        if (!json.isValid(counter)) {
+            return value;
+        }
+        embeddedTokens += counter.tokens();
+        body.limits().checkTreeTokens(embeddedTokens);
+        return new TreeBody(json, body.limits()).find(List.of(TreeBody.TOP)).getOrDefault(TreeBody.TOP, value);
     }
 
     /** Adds what an application's extractor has found. */
@@ -167,16 +194,13 @@ public final class PayloadReader {
         return new MissingFields(mapping, body, attributes.keySet(), payload.keySet());
     }
 
-    /** Explains values that are probably not what the publisher means, by field and without quoting them. */
+    /** Explains values that may not be what the publisher means, without quoting them. Each key deserves one warning. */
     public Map<String, String> suspectValues() {
         Map<String, String> hints = new LinkedHashMap<>();
-        for (EventPayloadInstance field : payload.values()) {
-            String hint = field.getValue() instanceof String text
-                    ? SuspectValues.describe(field.getEventPayloadDefinition(), text, mapping, body)
-                    : null;
-            if (hint != null) {
-                hints.put(field.getDefinitionName(), hint);
-            }
+        for (EventPayload field : event.getPayload()) {
+            EventPayloadInstance found = payload.get(field.getName());
+            SuspectValues.describe(
+                    field, found == null ? null : found.getValue(), mapping.location(field), body, hints);
         }
         return hints;
     }

@@ -24,6 +24,10 @@ final class Selection extends TreeVisitor {
         @Nullable
         String text;
 
+        /** Why the value, or a part of it, may not be what the publisher means. */
+        @Nullable
+        String doubt;
+
         long firstToken;
         long lastToken;
 
@@ -78,6 +82,14 @@ final class Selection extends TreeVisitor {
     void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
         if (skippedDepth == 0) {
             enter(name, kind).forEach(slot -> slot.text = text.get());
+        }
+    }
+
+    @Override
+    void doubt(@Nullable String name, String hint) {
+        open.forEach(slots -> slots.forEach(slot -> slot.doubt = hint));
+        if (skippedDepth == 0 && name != null && !open.isEmpty()) {
+            children(name).forEach(slot -> slot.doubt = hint);
         }
     }
 

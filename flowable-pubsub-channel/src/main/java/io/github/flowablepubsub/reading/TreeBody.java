@@ -5,12 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A body in JSON's data model: JSON, Avro or Protobuf. */
 class TreeBody extends Body {
-    private static final Location TOP = Location.at("");
+    static final Location TOP = Location.at("");
 
     private final TreeSource source;
     private final Limits limits;
@@ -38,6 +39,11 @@ class TreeBody extends Body {
     }
 
     @Override
+    final Limits limits() {
+        return limits;
+    }
+
+    @Override
     public boolean hasOnlyDefaults() {
         return source.hasOnlyDefaults();
     }
@@ -61,6 +67,9 @@ class TreeBody extends Body {
         top = selection.want(TOP);
         Map<Location, Value> found = new HashMap<>();
         slots.forEach((location, slot) -> {
+            if (slot.doubt != null) {
+                doubts.put(location, slot.doubt);
+            }
             if (slot.kind != null) {
                 String text = slot.kind == Kind.NULL ? null : slot.text;
                 found.put(location, new Value(slot.kind, text, () -> tree(location, slot)));
@@ -92,7 +101,8 @@ class TreeBody extends Body {
         }
         treeTokens += slot.lastToken - slot.firstToken + 1;
         limits.checkTreeTokens(treeTokens);
-        return TreeBuilder.build(source, slot.firstToken);
+        return Objects.requireNonNull(
+                TreeBuilder.build(source, Set.of(slot.firstToken)).get(slot.firstToken));
     }
 
     @Override

@@ -1,64 +1,74 @@
 package io.github.flowablepubsub.reading;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the engine's JSON tree of one object or array of a body. */
+/** Builds the engine's JSON trees of some objects and arrays of a body, in one pass. */
 final class TreeBuilder extends TreeVisitor {
     private static final int MAX_SHARED_VALUES = 4096;
 
     private record Scalar(Kind kind, String text) {}
 
-    private final long firstToken;
-    private final Deque<Object> open = new ArrayDeque<>();
+    /** The first tokens of the trees that have not begun yet. */
+    private final PriorityQueue<Long> starts;
+
+    private final Map<Long, Object> trees = new HashMap<>();
+
+    /** The open nodes of each tree that is being built. A tree within another gets nodes of its own, since they are mutable. */
+    private final List<Deque<Object>> building = new ArrayList<>();
 
     /** Value nodes to reuse. They are immutable, and large bodies repeat values such as units and prices. */
     private final Map<Scalar, Object> shared = new HashMap<>();
 
-    private @Nullable Object root;
-
-    private TreeBuilder(long firstToken) {
+    private TreeBuilder(Set<Long> firstTokens) {
         super(Limits.NONE);
-        this.firstToken = firstToken;
+        this.starts = new PriorityQueue<>(firstTokens);
     }
 
     /**
-     * Builds the object or array that starts at the given token. An earlier pass must have found it and checked the
-     * limits.
+     * Builds the objects and arrays that start at the given tokens, and returns them by those. An earlier pass must have
+     * found them and checked the limits.
      */
-    static Object build(TreeSource source, long firstToken) {
-        TreeBuilder builder = new TreeBuilder(firstToken);
+    static Map<Long, Object> build(TreeSource source, Set<Long> firstTokens) {
+        TreeBuilder builder = new TreeBuilder(firstTokens);
         source.accept(builder);
-        return Objects.requireNonNull(builder.root);
+        return builder.trees;
     }
 
     @Override
     void onBegin(@Nullable String name, Kind kind) {
-        if (open.isEmpty() && tokens() != firstToken) {
-            return;
+        if (!starts.isEmpty() && starts.element() == tokens()) {
+            starts.remove();
+            building.add(new ArrayDeque<>());
         }
-        Object node = kind == Kind.OBJECT ? FlowableJson.object() : FlowableJson.array();
-        if (open.isEmpty()) {
-            root = node;
-        } else {
-            FlowableJson.add(open.element(), name, node);
+        for (Deque<Object> open : building) {
+            Object node = kind == Kind.OBJECT ? FlowableJson.object() : FlowableJson.array();
+            if (open.isEmpty()) {
+                trees.put(tokens(), node);
+            } else {
+                FlowableJson.add(open.element(), name, node);
+            }
+            open.push(node);
         }
-        open.push(node);
     }
 
     @Override
     void onEnd() {
-        open.poll();
+        building.forEach(Deque::pop);
+        building.removeIf(Deque::isEmpty);
     }
 
     @Override
     void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
-        if (open.isEmpty()) {
+        if (building.isEmpty()) {
             return;
         }
         if (shared.size() == MAX_SHARED_VALUES) {
@@ -66,6 +76,6 @@ final class TreeBuilder extends TreeVisitor {
         }
         Object node = shared.computeIfAbsent(
                 new Scalar(kind, text.get()), value -> FlowableJson.scalar(value.kind(), value.text()));
-        FlowableJson.add(open.element(), name, node);
+        building.forEach(open -> FlowableJson.add(open.element(), name, node));
     }
 }

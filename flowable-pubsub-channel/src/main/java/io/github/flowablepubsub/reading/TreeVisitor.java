@@ -64,6 +64,9 @@ class TreeVisitor {
         limits.checkTokens(tokens);
     }
 
+    /** Reports that a member of the open object or array may not be what the publisher means, with cause and fix. */
+    void doubt(@Nullable String name, String hint) {}
+
     void onBegin(@Nullable String name, Kind kind) {}
 
     void onEnd() {}

@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param text exactly as sent; null for null and for structures
  * @param json builds what a field of type {@code json} gets
  * @param list builds what a field in {@code mapping.lists} gets
+ * @param number what a number field gets instead, such as the days since 1970 of a date; mostly null
  */
-record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list) {
+record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list, @Nullable Value number) {
+
+    Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list) {
+        this(kind, text, json, list, null);
+    }
 
     Value(Kind kind, @Nullable String text, Supplier<Object> json) {
         this(kind, text, json, () -> kind == Kind.ARRAY ? json.get() : listOf(kind, json.get()));
@@ -18,6 +23,10 @@ record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<O
 
     static Value ofAttribute(String text) {
         return new Value(Kind.TEXT, text, () -> text);
+    }
+
+    Value withNumber(Value published) {
+        return new Value(kind, text, json, list, published);
     }
 
     Value asList() {

@@ -88,14 +88,23 @@ final class XmlBody extends Body {
                 nodes = XmlPath.step(nodes.get(0), child);
             }
             if (!nodes.isEmpty()) {
-                found.put(location, withinLimits(XmlValues.of(nodes, location)));
+                found.put(location, value(nodes, location));
             }
         }
         return found;
     }
 
-    private Value withinLimits(Value value) {
-        return new Value(value.kind(), value.text(), withinLimits(value.json()), withinLimits(value.list()));
+    private Value value(List<Node> nodes, Location location) {
+        Value value = XmlValues.of(nodes, location);
+        return new Value(value.kind(), value.text(), withinLimits(value.json()), withinLimits(() -> {
+            doubts.computeIfAbsent(location, any -> XmlValues.doubtOfList(nodes));
+            return value.list().get();
+        }));
+    }
+
+    @Override
+    Limits limits() {
+        return parser == null ? Limits.NONE : parser.limits();
     }
 
     private Supplier<Object> withinLimits(Supplier<Object> json) {

@@ -56,6 +56,10 @@ final class XmlParser {
         this.utf8 = XmlEncoding.isUtf8DespiteDeclaration(body, attributes);
     }
 
+    Limits limits() {
+        return limits;
+    }
+
     /** Returns a document with only the targets of the paths and their ancestors. */
     Document excerpt(List<XmlPath> paths) {
         return copy(paths, UnaryOperator.identity());

@@ -54,21 +54,41 @@ record XmlPath(List<String> steps) {
     }
 
     /**
-     * Returns the children or attributes that match a step. If some have exactly the step's prefix, only those are
-     * returned.
+     * Returns the children or attributes that match a step. If some have exactly the step's prefix, only those of
+     * their namespace are returned.
      */
     static List<Node> step(Node parent, String step) {
         boolean attribute = step.startsWith("@");
         String name = attribute ? step.substring(1) : step;
-        List<Node> candidates = attribute ? attributes(parent) : children(parent);
-        List<Node> exact = candidates.stream()
+        List<Node> candidates = (attribute ? attributes(parent) : children(parent))
+                .stream().filter(node -> matches(name, node.getNodeName())).toList();
+        Node exact = candidates.stream()
                 .filter(node -> node.getNodeName().equals(name))
+                .findFirst()
+                .orElse(null);
+        if (exact == null) {
+            return candidates;
+        } else if (attribute) {
+            return List.of(exact);
+        }
+        String namespace = namespace(exact);
+        return candidates.stream()
+                .filter(node ->
+                        node.getNodeName().equals(name) || namespace(node).equals(namespace))
                 .toList();
-        return exact.isEmpty()
-                ? candidates.stream()
-                        .filter(node -> matches(name, node.getNodeName()))
-                        .toList()
-                : exact;
+    }
+
+    /** Returns an element's namespace, or its prefix if that is not declared. The parser is not namespace aware. */
+    private static String namespace(Node element) {
+        String prefix = element.getNodeName()
+                .substring(0, Math.max(0, element.getNodeName().indexOf(':')));
+        String declaration = prefix.isEmpty() ? "xmlns" : "xmlns:" + prefix;
+        for (Node node = element; node instanceof Element scope; node = node.getParentNode()) {
+            if (scope.hasAttribute(declaration)) {
+                return scope.getAttribute(declaration);
+            }
+        }
+        return prefix;
     }
 
     static List<Node> children(Node parent) {

@@ -3,10 +3,14 @@ package io.github.flowablepubsub.reading;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.w3c.dom.Text;
 
@@ -17,18 +21,57 @@ final class XmlValues {
     /** Returns the value of the nodes found at a location; there must be at least one. */
     static Value of(List<Node> nodes, Location location) {
         String where = Objects.requireNonNullElse(location.child(), location.path());
-        Value first = of(nodes.get(0), where);
         Supplier<Object> list = () -> array(nodes, where);
         if (nodes.size() == 1) {
-            return first.kind() == Kind.NULL ? first : new Value(first.kind(), first.text(), first.json(), list);
+            Value only = of(nodes.get(0), where);
+            return only.kind() == Kind.NULL ? only : new Value(only.kind(), only.text(), only.json(), list);
         }
         // Flowable takes the first top-level element of exactly the field's name. Other repetitions are ambiguous.
-        if (location.path().isEmpty()
-                && nodes.get(0).getNodeName().equals(location.child())
-                && first.kind() != Kind.NULL) {
-            return new Value(first.kind(), first.text(), list, list);
+        Value exact = nodes.stream()
+                .filter(node -> location.path().isEmpty() && node.getNodeName().equals(location.child()))
+                .findFirst()
+                .map(node -> of(node, where))
+                .orElse(null);
+        if (exact != null && exact.kind() != Kind.NULL) {
+            return new Value(exact.kind(), exact.text(), list, list);
         }
         return new Value(Kind.ELEMENTS, null, list, list);
+    }
+
+    /** Returns why the nodes may not be the items of a list that the channel means; null if nothing suggests that. */
+    static @Nullable String doubtOfList(List<Node> nodes) {
+        if (!(nodes.get(0) instanceof Element first)) {
+            return null;
+        }
+        String name = XmlPath.localName(first.getNodeName());
+        Set<String> taken = nodes.stream().map(Node::getNodeName).collect(Collectors.toSet());
+        if (XmlPath.children(first.getParentNode()).stream()
+                .map(Node::getNodeName)
+                .anyMatch(sibling -> XmlPath.localName(sibling).equals(name) && !taken.contains(sibling))) {
+            return "elements named " + name + " of another namespace are left out. To include them, map the field to "
+                    + path(first.getParentNode()) + "/*[local-name()='" + name + "']";
+        }
+        List<Node> children = nodes.size() == 1 ? XmlPath.children(first) : List.of();
+        boolean repeated = children.size() > 1
+                && children.stream()
+                                .map(child -> XmlPath.localName(child.getNodeName()))
+                                .distinct()
+                                .count()
+                        == 1;
+        return children.stream()
+                .filter(child -> repeated || containsIgnoringCase(name, XmlPath.localName(child.getNodeName())))
+                .findFirst()
+                .map(item -> "its only item is the element " + name
+                        + ", which looks like a wrapper. If it is one, map the field to " + path(item))
+                .orElse(null);
+    }
+
+    private static boolean containsIgnoringCase(String name, String part) {
+        return name.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
+    }
+
+    private static String path(@Nullable Node node) {
+        return node instanceof Element ? path(node.getParentNode()) + "/" + XmlPath.localName(node.getNodeName()) : "";
     }
 
     private static Value of(Node node, String where) {
@@ -37,8 +80,7 @@ final class XmlValues {
             return new Value(Kind.NULL, null, structure);
         } else if (XmlPath.children(node).isEmpty()) {
             String text = node instanceof Text part ? part.getWholeText() : node.getTextContent();
-            boolean onlyAttributes = text.isBlank() && !XmlPath.attributes(node).isEmpty();
-            return new Value(Kind.XML_TEXT, text, onlyAttributes ? structure : () -> text);
+            return new Value(Kind.XML_TEXT, text, XmlPath.attributes(node).isEmpty() ? () -> text : structure);
         }
         return new Value(Kind.ELEMENTS, oneText(node), structure);
     }

@@ -100,6 +100,11 @@ class BodiesTest {
             a:string | 'fields': {'a': '//d/@id'} | <o xmlns:q='u'><q:d q:id='1'/></o> | {a=1}
             a:string | `` | <o><a> <b> 1 </b>  </a></o> | {a= 1 }
             a:string b:boolean | `` | <o><a xsi:nil='true'/><b>0</b></o> | {a=null, b=false}
+            a:json | `` | <o><a u='kg'>1</a></o> | {a={'@u':'kg','#text':'1'}}
+            a:json | 'fields': {'a': '/o/l/a'} | <o xmlns='u' xmlns:s='u'><l><a>1</a></l><s:l><t:a xmlns:t='u'>2</t:a><a>3</a></s:l></o> | {a=['1','2','3']}
+            a:string | `` | <o xmlns='u' xmlns:s='u'><s:a>1</s:a><a>2</a></o> | {a=2}
+            a:json | 'lists': ['a'] | <o><a>[1, 2.50]</a></o> | {a=[1,2.50]}
+            a:json | `` | <o><a>[1] and more</a></o> | {a=[1] and more}
             """)
     void xmlBodies(String fields, String mapping, String body, String expected) {
         assertThat(lab.channel(fields, XML + ", 'mapping': {" + mapping + "}")
@@ -141,6 +146,8 @@ class BodiesTest {
             xml | maxDepth | 2 | <o><x/></o> | <o><x><x/></x></o>
             xml | maxTokens | 4 | <o><x/></o> | <o><x/><x/></o>
             xml | maxTreeTokens | 8 | <o><a/><x/></o> | <o><a><x/></a></o>
+            xml | maxDepth | 2 | <o><a>[[]]</a></o> | <o><a>[[[]]]</a></o>
+            xml | maxTreeTokens | 10 | <o><a>[1]</a></o> | <o><a>[1,2,3,4,5,6,7,8,9]</a></o>
             """)
     void limitsAreConfigurable(String format, String limit, int value, String within, String past) {
         var channel = lab.channel(
@@ -410,5 +417,17 @@ class BodiesTest {
                         .whole())
                 .hasToString("[1]");
         assertThat(lab.channel("a::full", "").read("[/* one */ 1]").problem()).contains("not valid JSON");
+    }
+
+    @Test
+    void aFieldThatFlowableCannotStoreIsParkedWithTheLimit() {
+        var channel = lab.channel("a:json", "'consumer': {'limits': {'maxDepth': 1000}}");
+        ReaderLab.Result deep = channel.read("{'a': " + "[".repeat(501) + "]".repeat(501) + "}");
+
+        assertThat(channel.read("{'a': " + "[".repeat(500) + "]".repeat(500) + "}")
+                        .text())
+                .startsWith("{a=[[");
+        assertThat(deep.text())
+                .containsAnyOf("{a=[[", "Field a is nested more than 500 levels"); // by Jackson's version
     }
 }

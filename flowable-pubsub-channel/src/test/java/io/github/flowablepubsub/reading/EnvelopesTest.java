@@ -134,4 +134,63 @@ class EnvelopesTest {
 
         assertThat(channel.read(json(body).getBytes(UTF_8), context).text()).isEqualTo(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'root': '/data', 'fields': {'e': '/id'} | {'a': 1, 'id': 2, 'data': {'a': 3}} | {a=1, e=e-1}
+            'root': '/data', 'fields': {'e': '/id'} | {'id': 2, 'data': {'a': 3}} | {a=3, e=e-1}
+            'root': '/data', 'fields': {'e': '/id'} | {'specversion': '1.0', 'id': 2, 'data': {'a': 3}} | {a=3, e=2}
+            'fields': {'a': '/data/data/a', 'e': '/id'} | {'id': 2, 'data': {'a': 3}} | {a=3, e=e-1}
+            """)
+    void aBinaryEventKeepsItsIdWhateverMembersItsBodyHas(String mapping, String body, String expected) {
+        var channel = lab.channel("a:string e:string", BOTH_MODES + ", 'mapping': {" + mapping + "}");
+        Map<String, String> context =
+                Map.of("ce-type", channel.registered().id().key(), "ce-id", "e-1", "ce-specversion", "1.0");
+
+        assertThat(channel.read(json(body).getBytes(UTF_8), context).text()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            /data/payload/after | {'specversion': '1.0', 'data': CHANGE}
+            /data/payload/after | {'specversion': '1.0', 'data_base64': 'BASE64'}
+            /changes/1/payload/after | {'changes': [{'payload': 1}, CHANGE]}
+            /changes | {'changes': [CHANGE]}
+            """)
+    void anEnvelopeIsDecodedWhereverItIs(String path, String body) {
+        String change = change("{'d': 'B88='}");
+        String base64 = Base64.getEncoder().encodeToString(json(change).getBytes(UTF_8));
+        var channel = lab.channel("v:json", "'mapping': {'fields': {'v': '" + path + "'}}");
+
+        assertThat(channel.read(body.replace("CHANGE", change).replace("BASE64", base64))
+                        .text())
+                .contains("{'d':19.99}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "io.debezium.time.Date, 20455, 2026-01-02",
+        "org.apache.kafka.connect.data.Date, -1, 1969-12-31",
+        "io.debezium.time.Timestamp, 1767323040000, 2026-01-02T03:04:00",
+        "io.debezium.time.MicroTimestamp, 1767323045678001, 2026-01-02T03:04:05.678001",
+        "io.debezium.time.NanoTimestamp, 1767323045000000001, 2026-01-02T03:04:05.000000001",
+        "io.debezium.time.Time, 60000, 00:01:00",
+        "io.debezium.time.MicroTime, 108000000000, PT30H"
+    })
+    void aTimeIsTextExceptInANumberField(String type, long number, String text) {
+        var channel = lab.channel(
+                "t:string n:long payload:json", "'mapping': {'fields': {'t': '/payload/t', 'n': '/payload/t'}}");
+        String body = "{'schema': {'type': 'struct', 'fields': [{'field': 't', 'name': '%s'}]}, 'payload': {'t': %d}}";
+
+        assertThat(channel.read(body.formatted(type, number)).text())
+                .isEqualTo("{t=%s, n=%d, payload={'t':'%s'}}", text, number, text);
+    }
 }

@@ -58,6 +58,11 @@ class FieldWarningsTest {
             a:string | 'policy': {'deduplication': {'key': 'attribute:ce-ID'}} | {'k': 1} | but attribute ce-id exists
             a:string:key | 'mapping': {} | {'k': 1, 'a': 'secret '} | a has whitespace
             a:string | 'mapping': {'root': '/after'} | {'after': {'k': 1, 'a': 'B88='}} | decimal.handling.mode
+            a:string b:string | 'mapping': {'root': '/data/after'} | {'data': {'after': {'k': 1, 'a': 'AMLs', 'b': 'B88='}}} | decimal.handling.mode
+            payload:json | 'mapping': {} | {'k': 1, 'payload': {'before': {'l': ['AMLs']}}} | decimal.handling.mode
+            lines:json | 'mapping': {'lists': ['lines']} | <o><k>1</k><lines n='1'><line>secret</line></lines></o> | /o/lines/line
+            a:json | 'mapping': {'lists': ['a']} | <o><k>1</k><a><b/><b/></a></o> | /o/a/b
+            a:json | 'mapping': {'lists': ['a']} | <o xmlns:x='u'><k>1</k><a>1</a><x:a>2</x:a></o> | another namespace
             """)
     void warnsOnce(String fields, String options, String body, String expected) {
         assertThat(warnings(fields, options, body))
@@ -78,6 +83,9 @@ class FieldWarningsTest {
             a:string | 'mapping': {'fields': {'a': '/x'}} | {'k': 1, 'x': null}
             a:json | 'mapping': {'fields': {'a': '/o/line'}, 'lists': ['a']} | <o><k>1</k></o>
             a:string | 'mapping': {} | {'k': ' 1', 'a': 'B88='}
+            a:string | 'mapping': {'root': '/after'} | {'after': {'k': 4711, 'a': 'paid'}}
+            a:string | 'mapping': {'root': '/payload/after'} | {'schema': {'type': 'struct'}, 'payload': {'after': {'k': 1, 'a': 'B88='}}}
+            line:json | 'mapping': {'lists': ['line']} | <o><k>1</k><line><sku>1</sku></line></o>
             a:string | 'messageIdOutputName': 'a', 'policy': {'deduplication': {'key': 'payload:a'}} | {'k': 1}
             a:string | 'policy': {'deduplication': {'key': 'attribute:ce-id'}} | {'k': 1}
             """)

@@ -1,30 +1,45 @@
 package io.github.flowablepubsub.reading;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on an envelope of Kafka Connect's JSON converter, as Debezium sends it, with its decimals as numbers. Each is
- * Base64 of an unscaled two's complement integer, and its scale is in the schema or beside the value.
+ * Passes on a body with the values in its {@link ConnectEnvelopes} decoded. A decimal is Base64 of an unscaled two's
+ * complement integer, whose scale is in the schema or beside the value. A date or time is a number, and becomes ISO 8601.
  */
-final class ConnectDecimals extends TreeVisitor {
+final class ConnectValues extends TreeVisitor {
 
     private static final String FIXED_SCALE = "org.apache.kafka.connect.data.Decimal";
     private static final String VARIABLE_SCALE = "io.debezium.data.VariableScaleDecimal";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Map<String, LongFunction<String>> TIMES = Map.of(
+            "org.apache.kafka.connect.data.Date", ConnectValues::date,
+            "org.apache.kafka.connect.data.Time", number -> time(number, ChronoUnit.MILLIS),
+            "org.apache.kafka.connect.data.Timestamp", number -> timestamp(number, ChronoUnit.MILLIS),
+            "io.debezium.time.Date", ConnectValues::date,
+            "io.debezium.time.Time", number -> time(number, ChronoUnit.MILLIS),
+            "io.debezium.time.MicroTime", number -> time(number, ChronoUnit.MICROS),
+            "io.debezium.time.NanoTime", number -> time(number, ChronoUnit.NANOS),
+            "io.debezium.time.Timestamp", number -> timestamp(number, ChronoUnit.MILLIS),
+            "io.debezium.time.MicroTimestamp", number -> timestamp(number, ChronoUnit.MICROS),
+            "io.debezium.time.NanoTimestamp", number -> timestamp(number, ChronoUnit.NANOS));
 
     /** A schema of Kafka Connect; {@code elements} is that of an array's items or a map's values. */
-    private record Schema(String name, String scale, Map<String, Schema> fields, @Nullable Schema elements) {
+    record Schema(String name, String scale, Map<String, Schema> fields, @Nullable Schema elements) {
 
         static final Schema UNKNOWN = new Schema("", "", Map.of(), null);
 
@@ -56,28 +71,16 @@ final class ConnectDecimals extends TreeVisitor {
         }
     }
 
-    private final Schema envelope;
+    private final Map<Long, Schema> payloads;
     private final TreeVisitor target;
     private final Deque<Schema> open = new ArrayDeque<>();
     private @Nullable Pending pending;
 
-    private ConnectDecimals(Schema envelope, TreeVisitor target) {
+    /** Creates a pass that decodes the payloads at the given tokens. */
+    ConnectValues(Map<Long, Schema> payloads, TreeVisitor target) {
         super(Limits.NONE); // the target enforces them
-        this.envelope = envelope;
+        this.payloads = payloads;
         this.target = target;
-    }
-
-    /** Returns the envelope with decoded decimals; null if the schema of its payload has none. */
-    static @Nullable TreeSource decode(TreeSource source, String schema) {
-        if (!schema.contains(FIXED_SCALE) && !schema.contains(VARIABLE_SCALE)) {
-            return null;
-        }
-        try {
-            Schema envelope = new Schema("", "", Map.of("payload", Schema.of(JSON.readTree(schema))), null);
-            return visitor -> source.accept(new ConnectDecimals(envelope, visitor));
-        } catch (JsonProcessingException e) {
-            throw undecodable(e);
-        }
     }
 
     @Override
@@ -110,6 +113,8 @@ final class ConnectDecimals extends TreeVisitor {
         Schema schema = schemaOf(name);
         if (pending == null && kind == Kind.TEXT && schema.name().equals(FIXED_SCALE)) {
             target.scalar(name, Kind.NUMBER, () -> digits(text.get(), schema.scale()));
+        } else if (pending == null && kind == Kind.NUMBER && TIMES.containsKey(schema.name())) {
+            target.scalar(name, Kind.TEXT, () -> iso(TIMES.get(schema.name()), text.get()));
         } else if (pending == null) {
             target.scalar(name, kind, text);
         } else if ("scale".equals(name)) {
@@ -120,7 +125,36 @@ final class ConnectDecimals extends TreeVisitor {
     }
 
     private Schema schemaOf(@Nullable String name) {
-        return open.isEmpty() ? envelope : open.element().member(name);
+        Schema payload = payloads.get(tokens());
+        return payload != null
+                ? payload
+                : open.isEmpty() ? Schema.UNKNOWN : open.element().member(name);
+    }
+
+    private static String iso(LongFunction<String> format, String number) {
+        try {
+            return format.apply(Long.parseLong(number));
+        } catch (NumberFormatException | DateTimeException e) {
+            throw new UnreadableException("A date or time does not fit the envelope's schema; fix the publisher", e);
+        }
+    }
+
+    private static String date(long days) {
+        return LocalDate.ofEpochDay(days).toString();
+    }
+
+    /** MySQL's TIME may lie outside a day, and is a duration then. */
+    private static String time(long number, ChronoUnit unit) {
+        Duration time = Duration.of(number, unit);
+        return time.isNegative() || time.toDays() > 0
+                ? time.toString()
+                : DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(time));
+    }
+
+    /** Has no offset, because Debezium uses these types for columns without a time zone. */
+    private static String timestamp(long number, ChronoUnit unit) {
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                LocalDate.EPOCH.atStartOfDay().plus(number, unit));
     }
 
     private static String digits(String base64, String scale) {
@@ -131,13 +165,9 @@ final class ConnectDecimals extends TreeVisitor {
             }
             return new BigDecimal(new BigInteger(Base64.getDecoder().decode(base64)), places).toPlainString();
         } catch (IllegalArgumentException e) {
-            throw undecodable(e);
+            throw new UnreadableException(
+                    "A decimal can't be decoded with the envelope's schema; set Debezium's decimal.handling.mode to string",
+                    e);
         }
-    }
-
-    private static UnreadableException undecodable(Exception cause) {
-        return new UnreadableException(
-                "A decimal can't be decoded with the envelope's schema; set Debezium's decimal.handling.mode to string",
-                cause);
     }
 }
