@@ -20,15 +20,16 @@ final class AvroResolution {
      *
      * @param written the reader's field for each of the writer's, in the writer's order
      * @param defaults the reader's fields that the writer lacks
+     * @param unknown the names of the writer's fields that the reader lacks
      */
-    record Fields(List<Field> written, List<Field> defaults) {}
+    record Fields(List<Field> written, List<Field> defaults, List<String> unknown) {}
 
     /** By the full names of the writer's and the reader's record. */
     private final Map<List<String>, Fields> records = new ConcurrentHashMap<>();
 
     Fields fields(Schema writer, Schema reader) {
         return isSame(writer, reader)
-                ? new Fields(writer.getFields(), List.of())
+                ? new Fields(writer.getFields(), List.of(), List.of())
                 : records.computeIfAbsent(
                         List.of(writer.getFullName(), reader.getFullName()), any -> match(writer, reader));
     }
@@ -56,7 +57,11 @@ final class AvroResolution {
                 writer.getFields().stream()
                         .map(field -> byWritersName.getOrDefault(field.name(), field))
                         .toList(),
-                defaults);
+                defaults,
+                writer.getFields().stream()
+                        .map(Field::name)
+                        .filter(name -> !byWritersName.containsKey(name))
+                        .toList());
     }
 
     /** Returns the reader's type for a type that is not in a union. A record may have any name then. */
@@ -79,6 +84,17 @@ final class AvroResolution {
             }
         }
         return similar == null ? promoted : similar;
+    }
+
+    /** Returns what the reader declares where the writer has a type, even if the type can't be resolved to it. */
+    static Schema declared(Schema writer, Schema reader) {
+        if (!reader.isUnion()) {
+            return reader;
+        }
+        List<Schema> options = reader.getTypes().stream()
+                .filter(option -> option.getType() != Schema.Type.NULL)
+                .toList();
+        return options.size() == 1 ? options.get(0) : branch(writer, reader);
     }
 
     /** Leaves out the promotions to float and double, which do not change how a value is read. */

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.support.Texts;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,6 +11,8 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.avro.AvroTypeException;
 import org.apache.avro.LogicalType;
@@ -26,13 +29,49 @@ import org.jspecify.annotations.Nullable;
 /** Streams one Avro datum. Avro's datum readers would build all of it, and allocate whatever length the data claims. */
 record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
     private static final int UUID_BYTES = 16;
+    private static final Set<Schema.Type> WITHOUT_LOGICAL_TYPES =
+            EnumSet.of(Schema.Type.RECORD, Schema.Type.ARRAY, Schema.Type.MAP, Schema.Type.NULL);
 
     /** Pub/Sub's largest message. The size of a fixed comes from the schema, which may have been fetched. */
     private static final int MAX_FIXED_IN_JSON = 10 * 1024 * 1024;
 
     /** Streams a value that has the writer's type, with the names and defaults of the reader's. */
     void value(@Nullable String name, Schema writer, Schema reader) throws IOException {
-        resolved(name, writer, AvroResolution.counterpart(writer, reader));
+        Schema written = writer.isUnion() ? writer.getTypes().get(in.readIndex()) : writer;
+        Schema target =
+                writer.isUnion() ? AvroResolution.branch(written, reader) : AvroResolution.counterpart(written, reader);
+        if (AvroResolution.isSame(writer, reader) || WITHOUT_LOGICAL_TYPES.contains(written.getType())) {
+            resolved(name, written, target);
+        } else {
+            ofRevision(name, written, target, AvroResolution.declared(written, reader));
+        }
+    }
+
+    /** Streams a revision's scalar. It can't be used if its meaning has changed, as from a timestamp to a date. */
+    private void ofRevision(@Nullable String name, Schema writer, Schema reader, Schema declared) throws IOException {
+        String written = logicalType(writer);
+        String expected = logicalType(declared);
+        boolean changed = !written.equals(expected) && !(written.endsWith("decimal") && expected.endsWith("decimal"));
+        if (changed && !written.isEmpty() && !expected.isEmpty()) {
+            new AvroWalk(in, resolution, new TreeVisitor(Limits.NONE))
+                    .resolved(name, writer, writer); // skips the value
+            visitor.scalar(name, Kind.NUMBER, () -> {
+                throw new UnreadableException(
+                        "The message's schema revision has another logical type where the channel's" + " schema has "
+                                + expected + "; update the channel's schema");
+            });
+            return;
+        } else if (changed && writer.getType() != declared.getType()) {
+            visitor.doubt(
+                    name,
+                    "the message's schema revision has " + typeName(writer) + " where the channel's schema has "
+                            + typeName(declared) + "; check that both mean the same");
+        }
+        resolved(name, writer, reader);
+    }
+
+    private static String typeName(Schema schema) {
+        return logicalType(schema).isEmpty() ? schema.getType().getName() : Texts.printable(logicalType(schema));
     }
 
     private void resolved(@Nullable String name, Schema writer, Schema reader) throws IOException {
@@ -40,16 +79,13 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
             case RECORD -> record(name, writer, reader);
             case ARRAY -> array(name, writer.getElementType(), reader.getElementType());
             case MAP -> map(name, writer.getValueType(), reader.getValueType());
-            case UNION -> {
-                Schema branch = writer.getTypes().get(in.readIndex());
-                resolved(name, branch, AvroResolution.branch(branch, reader));
-            }
+            case UNION -> throw new IOException("A union holds another union");
             case ENUM -> scalar(name, Kind.TEXT, writer.getEnumSymbols().get(in.readEnum()));
             case STRING -> string(name, readString(), reader);
             case BYTES -> bytes(name, readBytes(), writer, reader);
             case FIXED -> bytes(name, readFixed(writer.getFixedSize()), writer, reader);
-            case INT -> whole(name, in.readInt(), writer, reader);
-            case LONG -> whole(name, in.readLong(), writer, reader);
+            case INT -> visitor.number(name, in.readInt());
+            case LONG -> visitor.number(name, in.readLong());
             case FLOAT -> visitor.number(name, in.readFloat());
             case DOUBLE -> visitor.number(name, in.readDouble());
             case BOOLEAN -> scalar(name, Kind.BOOLEAN, String.valueOf(in.readBoolean()));
@@ -72,6 +108,13 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
             }
         }
         for (Schema.Field field : fields.defaults()) {
+            if (!fields.unknown().isEmpty()) {
+                visitor.doubt(
+                        field.name(),
+                        "the message's schema revision lacks " + field.name() + ", which gets its default. If "
+                                + String.join(" or ", fields.unknown())
+                                + " is another name for it, add that to its aliases");
+            }
             defaultValue(field);
         }
         visitor.end();
@@ -122,20 +165,6 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
             }
         }
         visitor.end();
-    }
-
-    /** Streams an int or a long. It can't be used if a revision has changed its unit, as from millis to micros. */
-    private void whole(@Nullable String name, long number, Schema writer, Schema reader) {
-        String written = logicalType(writer);
-        String expected = logicalType(reader);
-        if (written.isEmpty() || expected.isEmpty() || written.equals(expected)) {
-            visitor.number(name, number);
-            return;
-        }
-        visitor.scalar(name, Kind.NUMBER, () -> {
-            throw new UnreadableException("The message's schema revision has another logical type where the channel's"
-                    + " schema has " + expected + "; update the channel's schema");
-        });
     }
 
     private void string(@Nullable String name, String text, Schema reader) {

@@ -34,6 +34,7 @@ final class ProtobufBinary {
             message(bytes.newCodedInput(), type, 1);
             CodedInputStream in = bytes.newCodedInput();
             in.enableAliasing(true);
+            in.setRecursionLimit(limits.maxDepth());
             Message message = DynamicMessage.newBuilder(type).mergeFrom(in).buildPartial();
             in.checkLastTagWas(0);
             return message;

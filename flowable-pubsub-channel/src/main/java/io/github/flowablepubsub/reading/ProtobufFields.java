@@ -6,7 +6,9 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The names under which Protobuf fields are found, and how those of a listed revision match the main schema's. */
@@ -37,6 +39,10 @@ final class ProtobufFields {
             };
         }
     }
+
+    /** Each is compatible with bytes, but not with the other. */
+    private static final Set<FieldDescriptor.Type> TEXT_AND_MESSAGE =
+            EnumSet.of(FieldDescriptor.Type.STRING, FieldDescriptor.Type.MESSAGE);
 
     private ProtobufFields() {}
 
@@ -71,9 +77,33 @@ final class ProtobufFields {
         FieldDescriptor numbered = main.findFieldByNumber(written.getNumber());
         boolean renamed = numbered != null
                 && writer.findFieldByName(numbered.getName()) == null
-                && numbered.isRepeated() == written.isRepeated()
-                && widened(numbered) == widened(written);
+                && (isAlike(written, numbered) || isRetyped(written, numbered));
         return renamed ? numbered : written;
+    }
+
+    private static boolean isAlike(FieldDescriptor written, FieldDescriptor target) {
+        return written.isRepeated() == target.isRepeated() && widened(written) == widened(target);
+    }
+
+    /** Returns whether the main schema reads the same bytes as another type, such as a number as an enum. */
+    static boolean isRetyped(FieldDescriptor written, FieldDescriptor target) {
+        return !isAlike(written, target)
+                && !EnumSet.of(written.getType(), target.getType()).equals(TEXT_AND_MESSAGE)
+                && written.getNumber() == target.getNumber()
+                && (target.isRepeated() || !written.isRepeated()) // Protobuf would keep only the last element
+                && wireForm(written) == wireForm(target);
+    }
+
+    /** Returns one type for all that Protobuf declares compatible with each other. */
+    private static FieldDescriptor.Type wireForm(FieldDescriptor field) {
+        return switch (field.getType()) {
+            case INT32, UINT32, UINT64, BOOL, ENUM -> FieldDescriptor.Type.INT64;
+            case SINT32 -> FieldDescriptor.Type.SINT64;
+            case SFIXED32 -> FieldDescriptor.Type.FIXED32;
+            case SFIXED64 -> FieldDescriptor.Type.FIXED64;
+            case STRING, MESSAGE -> FieldDescriptor.Type.BYTES;
+            default -> field.getType();
+        };
     }
 
     private static JavaType widened(FieldDescriptor field) {

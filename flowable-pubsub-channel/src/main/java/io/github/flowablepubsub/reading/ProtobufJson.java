@@ -13,6 +13,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.JsonFormat.TypeRegistry;
 import io.github.flowablepubsub.reading.ProtobufFields.Form;
+import io.github.flowablepubsub.support.Causes;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.Map;
@@ -23,8 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses Protobuf's JSON encoding. Unknown fields are removed first, because the library's option to ignore them also
  * reads an unknown enum value as the default one.
+ *
+ * @param unknownBeside gets each field that an object lacks while it has an unknown one, with the name of that one. JSON
+ *     has no field numbers, so a renamed field looks like this
  */
-record ProtobufJson(TypeRegistry types) {
+record ProtobufJson(TypeRegistry types, Map<FieldDescriptor, String> unknownBeside) {
+
+    private static final Pattern FIELD_NAME = Pattern.compile("[A-Za-z_]\\w{0,60}");
+
+    /** How Protobuf's JSON parser and Gson word their limits of depth, which can't be set. */
+    private static final Pattern TOO_DEEP = Pattern.compile("Hit recursion limit|Nesting limit \\d+ reached");
+
     private static final Pattern HUGE_EXPONENT = Pattern.compile("[eE][+-]?\\p{Nd}{5}");
     private static final Pattern ENUM_NUMBER = Pattern.compile("-?[0-9]{1,10}");
 
@@ -36,6 +46,12 @@ record ProtobufJson(TypeRegistry types) {
             JsonFormat.parser().usingTypeRegistry(types).merge(known, message);
             return message.build();
         } catch (IOException | RuntimeException e) {
+            if (TOO_DEEP.matcher(String.valueOf(Causes.root(e).getMessage())).lookingAt()) {
+                throw new UnreadableException(
+                        "The body is nested too deeply: Protobuf's JSON parser reads at most 100 levels of"
+                                + " messages, whatever consumer.limits.maxDepth allows. Fix the publisher, or use binary encoding",
+                        e);
+            }
             throw TopicSchema.mismatch("Protobuf", e);
         }
     }
@@ -53,10 +69,20 @@ record ProtobufJson(TypeRegistry types) {
 
     private JsonObject fields(JsonObject json, Descriptor type) {
         JsonObject known = new JsonObject();
+        String unknown = null;
         for (Map.Entry<String, JsonElement> member : json.entrySet()) {
             FieldDescriptor field = find(type, member.getKey());
             if (field != null) {
                 known.add(member.getKey(), field(member.getValue(), field));
+            } else if (FIELD_NAME.matcher(member.getKey()).matches()) {
+                unknown = member.getKey();
+            }
+        }
+        if (unknown != null) {
+            for (FieldDescriptor field : type.getFields()) {
+                if (!known.has(field.getName()) && !known.has(field.getJsonName())) {
+                    unknownBeside.put(field, unknown);
+                }
             }
         }
         return known;

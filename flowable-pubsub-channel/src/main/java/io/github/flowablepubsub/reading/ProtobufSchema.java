@@ -13,6 +13,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.util.JsonFormat.TypeRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,21 +155,25 @@ final class ProtobufSchema extends TopicSchema {
     @Override
     TreeSource binary(byte[] body, Limits limits) {
         return source(
-                () -> new ProtobufBinary(limits).parse(UnsafeByteOperations.unsafeWrap(body), writer.type()), limits);
+                () -> new ProtobufBinary(limits).parse(UnsafeByteOperations.unsafeWrap(body), writer.type()),
+                Map.of(),
+                limits);
     }
 
     @Override
     TreeSource json(JsonSource body, Limits limits) {
-        return source(() -> new ProtobufJson(writer.types()).parse(body, writer.type(), limits), limits);
+        ProtobufJson json = new ProtobufJson(writer.types(), new HashMap<>());
+        return source(() -> json.parse(body, writer.type(), limits), json.unknownBeside(), limits);
     }
 
     /** Parses on first use, because the event key may yet select another message type. */
-    private TreeSource source(Supplier<Message> parse, Limits limits) {
+    private TreeSource source(Supplier<Message> parse, Map<FieldDescriptor, String> unknownBeside, Limits limits) {
         Supplier<Message> message = Suppliers.memoize(parse::get);
         return new TreeSource() {
             @Override
             public void accept(TreeVisitor visitor) {
-                new ProtobufWalk(ProtobufSchema.this, limits, visitor).message(null, message.get(), main.type());
+                new ProtobufWalk(ProtobufSchema.this, unknownBeside, limits, visitor)
+                        .message(null, message.get(), main.type());
             }
 
             @Override

@@ -26,10 +26,15 @@ final class ProtobufWalk {
     /** Parses the messages that are packed in an {@code Any}, which share the limits. */
     private final ProtobufBinary packed;
 
+    /** See {@link ProtobufJson#unknownBeside}. */
+    private final Map<FieldDescriptor, String> unknownBeside;
+
     private int openAnys;
 
-    ProtobufWalk(ProtobufSchema schema, Limits limits, TreeVisitor visitor) {
+    ProtobufWalk(
+            ProtobufSchema schema, Map<FieldDescriptor, String> unknownBeside, Limits limits, TreeVisitor visitor) {
         this.schema = schema;
+        this.unknownBeside = unknownBeside;
         this.visitor = visitor;
         this.packed = new ProtobufBinary(limits);
     }
@@ -56,9 +61,20 @@ final class ProtobufWalk {
         BitSet filled = new BitSet();
         for (FieldDescriptor field : writer.getFields()) {
             FieldDescriptor target = ProtobufFields.counterpart(field, main);
+            if (unknownBeside.containsKey(field)) {
+                doubt(
+                        target,
+                        "the body lacks " + field.getName() + ", but has the unknown field " + unknownBeside.get(field)
+                                + ". If the field was renamed, add the message's revision to schema.revisions");
+            }
             if (hasValue(message, field)) {
                 visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, target));
-                field(target.getName(), message, field, target);
+                if (ProtobufFields.isRetyped(field, target)
+                        && !message.getUnknownFields().hasField(field.getNumber())) {
+                    field(target.getName(), retyped(message, field, main), target, target);
+                } else {
+                    field(target.getName(), message, field, target);
+                }
                 if (!target.equals(field)) {
                     filled.set(target.getIndex());
                 }
@@ -70,12 +86,36 @@ final class ProtobufWalk {
         if (!writer.equals(main)) {
             Message defaults = DynamicMessage.getDefaultInstance(main);
             for (FieldDescriptor field : main.getFields()) {
+                FieldDescriptor other = writer.findFieldByNumber(field.getNumber());
+                if (!filled.get(field.getIndex())
+                        && other != null
+                        && ProtobufFields.counterpart(other, main).equals(other)) {
+                    doubt(
+                            field,
+                            "the message's schema revision has " + other.getName() + ", of another type, in place of "
+                                    + field.getName() + ". If it is the same field, declare both in the event");
+                }
                 if (!filled.get(field.getIndex()) && hasValue(defaults, field)) {
                     visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, field));
                     field(field.getName(), defaults, field, field);
                 }
             }
         }
+    }
+
+    /** Reads one field with the main schema, exactly as if its revision were not listed. */
+    private Message retyped(Message message, FieldDescriptor field, Descriptor main) {
+        Message alone = message.newBuilderForType()
+                .setField(field, message.getField(field))
+                .buildPartial();
+        Message read = packed.parse(alone.toByteString(), main);
+        requireKnownTypes(read);
+        return read;
+    }
+
+    private void doubt(FieldDescriptor field, String hint) {
+        visitor.doubt(field.getName(), hint);
+        visitor.doubt(field.getJsonName(), hint);
     }
 
     private static boolean hasValue(Message message, FieldDescriptor field) {

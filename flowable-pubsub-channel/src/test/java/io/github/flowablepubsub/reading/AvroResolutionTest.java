@@ -7,10 +7,13 @@ import static io.github.flowablepubsub.reading.SchemasTest.written;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.LogLines;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Avro messages of another revision get the names, defaults and types of the channel's schema. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -91,5 +94,28 @@ class AvroResolutionTest {
         assertThat(read(channel, "{'a': 'x'}")).contains("does not match");
         assertThat(channel.read(new byte[] {14, 2, 1, -2, -1, -1, -1, 14}).text())
                 .contains("does not match");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'v', 'type': {'type': 'long', 'logicalType': 'timestamp-millis'} | ['null', DATE] | {'v': 1} | another logical type
+            'v', 'type': ['null', DATE] | {'type': 'bytes', 'logicalType': 'big-decimal'} | {'v': {'int': 1}} | another logical type
+            'v', 'type': 'long' | DATE | {'v': 1} | has long where the channel's schema has date
+            'v', 'type': DATE | 'string' | {'v': 1} | has date where the channel's schema has string
+            'amount', 'type': 'long' | 'long', 'default': 0 | {'amount': 1} | If amount is
+            """)
+    void anotherMeaningOrADoubtfulDefaultIsReported(String written, String declared, String body, String expected) {
+        String date = "{'type': 'int', 'logicalType': 'date'}";
+        var channel = channel(
+                "v:string",
+                avro("", "{'name': 'v', 'type': " + declared.replace("DATE", date) + "}"),
+                avro("", "{'name': " + written.replace("DATE", date) + "}"));
+        try (LogLines log = new LogLines()) {
+            assertThat(read(channel, body) + log.all()).contains(expected);
+        }
     }
 }

@@ -9,7 +9,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Message;
 import io.github.flowablepubsub.lab.LogLines;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Protobuf messages of other revisions and types, and the well-known types. */
@@ -280,5 +283,74 @@ class ProtobufReadingTest {
     void aConfluentHeaderIsNamed() {
         assertThat(channel("id:string", TWO_TYPES).read("\0\0\0\0\52\0\12\1A").text())
                 .contains("Confluent");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            int32 old 1 | State v 1 | {'old': 1} | {v='PAID'}
+            int32 v 1 | State v 1 | {'v': 1} | {v='PAID'}
+            int32 old 1 | State v 1 | {'old': 7} | unknown enum value
+            State old 1 | int64 v 1 | {'old': 'PAID'} | {v=1}
+            bool old 1 | State v 1 | {'old': true} | {v='PAID'}
+            uint32 old 1 | bool v 1 | {'old': 2} | another type
+            bytes old 1 | string v 1 | {'old': 'QQ=='} | {v='A'}
+            bytes old 1 | Line v 1 | {'old': 'CAU='} | {v={'n':5}}
+            string old 1 | repeated string v 1 | {'old': 'A'} | {v=['A']}
+            repeated int32 old 1 | repeated State v 1 | {'old': [1, 0]} | {v=['PAID','NEW']}
+            """)
+    void aRetypedFieldIsReadAlikeWhetherItsRevisionIsListedOrNot(
+            String written, String declared, String order, String expected) {
+        FileDescriptor old = proto("proto3", "enum State: NEW, PAID", "Order: " + written);
+        FileDescriptor main = proto("proto3", "enum State: NEW, PAID", "Line: int32 n 1", "Order: " + declared);
+        var listed = lab.channel("v:json", options(main, ", 'revisions': {'other': '" + resource(old) + "'}"));
+
+        assertThat(read(listed, old, "BINARY", order))
+                .contains(expected)
+                .isEqualTo(read(listed, old, "JSON", order))
+                .isEqualTo(read(channel("v:json", main), old, "BINARY", order));
+    }
+
+    @Test
+    void aDefaultThatMayHideAValueIsReportedIfItIsUsed() {
+        FileDescriptor main = proto("proto3", "Line: int64 net_cents 1", "Order: string id 1, Line line 2");
+        FileDescriptor old = proto("proto3", "Line: string amount 1", "Order: string id 1, Line line 2");
+        String order = "{'id': 'A', 'line': {'amount': '1999'}}";
+        String listed = options(main, ", 'revisions': {'other': '" + resource(old) + "'}");
+        try (LogLines log = new LogLines()) {
+            read(channel("id:string", main), old, "JSON", order);
+            read(channel("line:json", main), old, "JSON", "{'id': 'A', 'line': {'netCents': 0, 'more': 1}}");
+            assertThat(warnings(log, "net_cents")).isEmpty();
+
+            read(channel("line:json", main), old, "JSON", order);
+            read(
+                    lab.channel("n:long", listed + ", 'mapping': {'fields': {'n': '/line/netCents'}}"),
+                    old,
+                    "BINARY",
+                    order);
+            assertThat(warnings(log, "net_cents")).hasSize(2).allMatch(line -> line.contains("amount"));
+        }
+    }
+
+    @Test
+    void deepMessagesAreReadOrNameTheLimit() {
+        FileDescriptor file = proto("proto3", "Order: string id 1, Order inner 2");
+        var channel = channel("id:string", file);
+        Descriptor type = file.findMessageTypeByName("Order");
+        Message order = message(file, "Order", "{'id': 'A'}");
+        for (int depth = 1; depth < 500; depth++) {
+            order = order.toBuilder()
+                    .setField(type.findFieldByName("inner"), order)
+                    .buildPartial();
+        }
+
+        assertThat(channel.read(order.toByteArray()).text()).isEqualTo("{id=A}");
+        for (int depth : List.of(150, 400)) {
+            assertThat(read(channel, file, "JSON", "{'inner': ".repeat(depth) + "{}" + "}".repeat(depth)))
+                    .contains("100 levels");
+        }
     }
 }
