@@ -1,12 +1,8 @@
 package io.github.flowablepubsub.channel;
 
-import io.github.flowablepubsub.reading.FieldTypes;
-import io.github.flowablepubsub.reading.FlowableJson;
-import io.github.flowablepubsub.reading.UnreadableException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import java.util.regex.Pattern;
 import org.flowable.eventregistry.api.OutboundEventSerializer;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -15,47 +11,43 @@ import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventPayload;
 
 /**
- * Guards Flowable's serializers: the one for JSON truncates numbers silently, the one for XML fails on null, and both
- * write dates and doubles as Java prints them.
+ * Guards Flowable's serializers: the one for JSON truncates numbers silently, the one for XML fails on null and checks
+ * nothing, and both write values as Java prints them.
  */
 record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements OutboundEventSerializer {
-    private static final Set<String> CONVERTED = Set.of("integer", "long", "double", "boolean");
+
+    /** Finds what XML 1.0 forbids even as a character reference. */
+    private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
+
+    /** Finds the ASCII characters that XML forbids in a name. The serializer refuses others, without naming the field. */
+    private static final Pattern NOT_XML_NAME = Pattern.compile("^[0-9.-]|[\\p{ASCII}&&[^\\w.:-]]");
 
     @Override
     public String serialize(EventInstance event) {
+        OutboundValues values = new OutboundValues(event.getEventKey());
         List<EventPayloadInstance> fields = new ArrayList<>();
         for (EventPayloadInstance field : event.getPayloadInstances()) {
             EventPayload definition = field.getEventPayloadDefinition();
-            if (field.getValue() != null && !definition.isNotForBody()) {
-                fields.add(new EventPayloadInstanceImpl(definition, exact(event, definition, field.getValue())));
-            } else if (!xml || field.getValue() != null) {
+            Object value = field.getValue();
+            if (value != null && !definition.isNotForBody()) {
+                fields.add(new EventPayloadInstanceImpl(
+                        new EventPayload(definition.getName(), OutboundValues.type(definition, value)),
+                        xml ? xmlText(values, definition, value) : values.exact(definition, value)));
+            } else if (!xml || value != null) {
                 fields.add(field);
             }
         }
         return stock.serialize(new EventInstanceImpl(event.getEventKey(), fields, event.getTenantId()));
     }
 
-    private Object exact(EventInstance event, EventPayload field, Object value) {
-        String type = String.valueOf(field.getType());
-        if (xml || type.equals("string")) {
-            return OutboundText.of(value);
-        } else if (type.equals("json") && value instanceof String text && !text.isBlank()) {
-            try {
-                return FlowableJson.parse(text);
-            } catch (UnreadableException quotesTheValue) {
-                throw misfit(event, field);
-            }
+    private static String xmlText(OutboundValues values, EventPayload field, Object value) {
+        String text = values.text(field, value);
+        if (NOT_XML_NAME.matcher(field.getName()).find()) {
+            throw values.failure(field, "has a name that XML forbids; rename it, or send JSON");
+        } else if (NOT_XML.matcher(text).find()) {
+            throw values.failure(
+                    field, "has a character that XML forbids, such as a control character; remove it, or send JSON");
         }
-        Object exact = CONVERTED.contains(type) ? FieldTypes.exact(type, value.toString()) : value;
-        if (exact == null) {
-            throw misfit(event, field);
-        }
-        return exact;
-    }
-
-    private static FlowableIllegalArgumentException misfit(EventInstance event, EventPayload field) {
-        return new FlowableIllegalArgumentException(
-                "Field " + field.getName() + " of event " + event.getEventKey() + " is declared as " + field.getType()
-                        + ", but its value does not fit that type exactly; fix the value or the field's type");
+        return text;
     }
 }

@@ -10,10 +10,12 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
+import java.util.Base64;
 import java.util.Calendar;
 import java.util.Date;
+import org.flowable.eventregistry.api.runtime.EventInstance;
 
-/** Turns the values of outbound events into text that any receiver can parse: RFC 3339 for times, and plain digits. */
+/** Turns the values of outbound events into text that any receiver can parse: RFC 3339 for times, plain digits, and Base64. */
 @Internal
 public final class OutboundText {
 
@@ -29,6 +31,8 @@ public final class OutboundText {
         } else if (value instanceof java.sql.Date
                 || value instanceof Time) { // only a day or a time, already in ISO form
             return value.toString();
+        } else if (value instanceof byte[] bytes) {
+            return Base64.getEncoder().encodeToString(bytes);
         } else if (value instanceof Date date) {
             return date.toInstant().toString();
         } else if (value instanceof Calendar calendar) {
@@ -47,6 +51,16 @@ public final class OutboundText {
                 name.equals("ce-time") && value instanceof LocalDateTime time
                         ? time.atZone(ZoneId.systemDefault())
                         : value);
+    }
+
+    /** Returns the text of an attribute, which must fit the type of the event's header field of that name. */
+    public static String ofHeader(EventInstance event, String name, Object value) {
+        Object zoned = name.equals("ce-time") ? ofAttribute(name, value) : value;
+        return event.getHeaderInstances().stream()
+                .filter(header -> header.getDefinitionName().equals(name))
+                .findFirst()
+                .map(header -> new OutboundValues(event.getEventKey()).text(header.getEventPayloadDefinition(), zoned))
+                .orElseGet(() -> of(zoned));
     }
 
     private static String plainDigits(Number number) {

@@ -1,0 +1,90 @@
+package io.github.flowablepubsub.channel;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.FlowableJson;
+import io.github.flowablepubsub.reading.UnreadableException;
+import java.nio.Buffer;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the values of an outbound event to their fields' types, alike for JSON, XML and attributes. */
+record OutboundValues(String eventKey) {
+
+    private static final ObjectMapper JSON = new ObjectMapper().disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+
+    /** Returns the type that a field is sent as. One that Flowable lacks is text, as it is when it is received. */
+    static String type(EventPayload field, Object value) {
+        if (FieldTypes.isStandard(field.getType())) {
+            return field.getType();
+        }
+        return field.getType() == null && FlowableJson.isNode(value) ? "json" : "string";
+    }
+
+    /** Returns the value as a string, number, boolean or JSON tree, or throws an exception that names the field. */
+    Object exact(EventPayload field, Object value) {
+        String type = type(field, value);
+        Object exact = type.equals("json") ? json(value) : scalar(type, FlowableJson.unquoted(value));
+        if (exact == null) {
+            throw failure(
+                    field,
+                    "is declared as " + field.getType() + ", but its value, a "
+                            + value.getClass().getSimpleName()
+                            + ", does not fit that type exactly; fix the value or the field's type");
+        } else if (exact.toString().codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+            throw failure(field, "has half of a surrogate pair, which UTF-8 can't encode; fix the value");
+        }
+        return exact;
+    }
+
+    /** Returns the value as the text of an XML element or an attribute. */
+    String text(EventPayload field, Object value) {
+        Object exact = exact(field, value);
+        return OutboundText.of(
+                exact instanceof Double && value instanceof Number ? value : exact); // 19.90 keeps its scale
+    }
+
+    FlowableIllegalArgumentException failure(EventPayload field, String problem) {
+        return new FlowableIllegalArgumentException(
+                "Field " + field.getName() + " of event " + eventKey + " " + problem);
+    }
+
+    private static @Nullable Object scalar(String type, Object value) {
+        if (!type.equals("string")) {
+            return FieldTypes.exact(type, value.toString());
+        }
+        String text = OutboundText.of(value);
+        boolean hasNoText = value instanceof Buffer
+                || value instanceof ByteString
+                || text.equals(value.getClass().getName() + "@" + Integer.toHexString(value.hashCode()));
+        return hasNoText ? null : text;
+    }
+
+    private static @Nullable Object json(@Nullable Object value) {
+        try {
+            if (value == null || FlowableJson.isNode(value)) {
+                return value;
+            } else if (value instanceof Supplier<?> supplier) {
+                return json(supplier.get());
+            } else if (value instanceof Map || value instanceof Collection) {
+                return FlowableJson.parse(JSON.writeValueAsString(value));
+            } else if (value instanceof String
+                    || value instanceof Number
+                    || value instanceof Boolean
+                    || value instanceof JsonNode) {
+                return FlowableJson.parse(value.toString().isBlank() ? "null" : value.toString());
+            }
+            return null;
+        } catch (UnreadableException | JsonProcessingException quotesTheValue) {
+            return null;
+        }
+    }
+}
