@@ -3,9 +3,14 @@ package io.github.flowablepubsub.channel;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.ByteOrderMark;
+import io.github.flowablepubsub.reading.JsonFiles;
+import io.github.flowablepubsub.support.Causes;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
@@ -15,49 +20,84 @@ import org.flowable.eventregistry.impl.EventRepositoryServiceImpl;
 import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
 import org.flowable.eventregistry.impl.repository.EventDeploymentBuilderImpl;
 import org.flowable.eventregistry.impl.util.CommandContextUtil;
+import org.flowable.eventregistry.json.converter.ChannelJsonConverter;
+import org.flowable.eventregistry.json.converter.EventJsonConverter;
+import org.flowable.eventregistry.model.EventModel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Strips byte-order marks from the files of a new deployment and checks their JSON syntax. Flowable refuses such a
- * mark, and its errors name neither file nor line.
+ * Converts the files of a new deployment to plain UTF-8, and checks them. Flowable refuses a byte-order mark, misreads
+ * other encodings, and names neither file nor line in its errors. Stored deployments are not checked.
  */
 @Internal
 public final class DefinitionFiles {
+
+    private static final Logger log = LoggerFactory.getLogger(DefinitionFiles.class);
+
     private DefinitionFiles() {}
 
-    /**
-     * Installs a repository service that strips byte-order marks, unless the application has its own. Duplicate
-     * filtering compares the files with the stored ones before any deployer runs, so the marks must be gone by then.
-     */
-    public static void stripMarksEarly(EventRegistryEngineConfiguration registry) {
+    /** Replaces the registry's repository service and event converter, unless the application has its own. */
+    public static void install(EventRegistryEngineConfiguration registry) {
+        if (registry.getEventJsonConverter().getClass() == EventJsonConverter.class) {
+            registry.setEventJsonConverter(withoutNamelessFields(registry.getEventJsonConverter()));
+        }
         if (registry.getEventRepositoryService().getClass() != EventRepositoryServiceImpl.class) {
             return;
         }
+        // Duplicate filtering compares the files with the stored ones before any deployer runs.
         registry.setEventRepositoryService(new EventRepositoryServiceImpl(registry) {
             @Override
             public EventDeployment deploy(EventDeploymentBuilderImpl builder) {
                 Map<String, EventResourceEntity> files = builder.getDeployment().getResources();
                 if (files != null) {
-                    files.values().forEach(DefinitionFiles::stripMark);
+                    files.values().forEach(file -> convert(file, registry));
                 }
                 return super.deploy(builder);
             }
         });
     }
 
-    private static void stripMark(EventResourceEntity file) {
-        if (file.getName().endsWith(".channel") || file.getName().endsWith(".event")) {
-            file.setBytes(ByteOrderMark.strip(file.getBytes()));
+    /** Calls {@link #install}. */
+    public static void stripMarksEarly(EventRegistryEngineConfiguration registry) {
+        install(registry);
+    }
+
+    /** Nothing can refer to a field without a name, but Flowable accepts one, so deployed files may have it. */
+    private static EventJsonConverter withoutNamelessFields(EventJsonConverter stock) {
+        return new EventJsonConverter() {
+            @Override
+            public EventModel convertToEventModel(String json) {
+                EventModel event = stock.convertToEventModel(json);
+                event.getPayload().removeIf(field -> field.getName() == null);
+                return event;
+            }
+
+            @Override
+            public String convertToJson(EventModel event) {
+                return stock.convertToJson(event);
+            }
+        };
+    }
+
+    private static void convert(EventResourceEntity file, EventRegistryEngineConfiguration registry) {
+        String name = file.getName();
+        if (name.endsWith(".channel") || name.endsWith(".event")) {
+            // Flowable reads these files with its xmlEncoding, which an application may have changed.
+            boolean utf8 = String.valueOf(registry.getXmlEncoding()).matches("(?i)utf-?8");
+            file.setBytes(utf8 ? JsonFiles.asUtf8(name, file.getBytes()) : ByteOrderMark.strip(file.getBytes()));
         }
     }
 
     static void prepare(EventResourceEntity file) {
-        stripMark(file);
         EventRegistryEngineConfiguration registry = CommandContextUtil.getEventRegistryConfiguration();
+        convert(file, registry);
         String name = file.getName();
         if (name.endsWith(".event")) {
-            checkSyntax("Event file " + name, text(file), registry.getEventJsonConverter()::convertToEventModel);
-        } else if (name.endsWith(".channel") && text(file).replace("\0", "").contains(PubSubInboundChannelModel.TYPE)) {
-            checkSyntax("Channel file " + name, text(file), registry.getChannelJsonConverter()::convertToChannelModel);
+            checkEvent("Event file " + name, text(file), registry.getEventJsonConverter());
+        } else if (name.endsWith(".channel")) {
+            checkChannel("Channel file " + name, text(file), registry.getChannelJsonConverter());
         }
     }
 
@@ -65,23 +105,76 @@ public final class DefinitionFiles {
         return new String(file.getBytes(), StandardCharsets.UTF_8);
     }
 
-    private static void checkSyntax(String file, String text, Function<String, ?> flowable) {
-        try {
-            ChannelConfigReader.MAPPER
-                    .reader()
-                    .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .readTree(text);
-        } catch (JsonProcessingException e) {
-            if (!accepts(flowable, text)) {
-                JsonLocation at = e.getLocation();
-                String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-                String problem = text.contains("\0") ? "save it as UTF-8" : e.getOriginalMessage();
-                throw new FlowableIllegalArgumentException(file + " is not valid JSON" + where + ": " + problem, e);
+    private static void checkEvent(String file, String text, EventJsonConverter flowable) {
+        JsonNode json = parse(file, text, flowable::convertToEventModel);
+        if (json == null) {
+            return;
+        }
+        requireKey(file, json);
+        requireAccepted(file, () -> flowable.convertToEventModel(text), "");
+        for (String list : List.of("payload", "correlationParameters")) {
+            JsonNode fields = json.path(list);
+            if (fields.isArray()
+                    && Streams.stream(fields)
+                            .anyMatch(field -> !field.path("name").isTextual())) {
+                log.warn("{} has a field without a name in {}, which is ignored. Give it a \"name\"", file, list);
+            } else if (!fields.isArray() && !fields.isMissingNode() && !fields.isNull()) {
+                log.warn("{}: {} is not an array, so its fields are ignored. Write them in [ ]", file, list);
             }
         }
     }
 
-    /** Returns whether Flowable can parse the file; its mapper may be more lenient than the plugin's. */
+    private static void checkChannel(String file, String text, ChannelJsonConverter flowable) {
+        JsonNode json = parse(file, text, flowable::convertToChannelModel);
+        if (json == null) {
+            return;
+        }
+        requireKey(file, json);
+        boolean ours = json.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
+        if (!ours || !json.path("channelType").asText().matches("inbound|outbound")) { // else the validator reports
+            requireAccepted(
+                    file,
+                    () -> flowable.convertToChannelModel(text),
+                    ". A Pub/Sub channel has \"type\": \"pubsub\", and \"channelType\": \"inbound\" or \"outbound\"");
+        }
+    }
+
+    private static void requireKey(String file, JsonNode json) {
+        if (!json.hasNonNull("key")) {
+            throw new FlowableIllegalArgumentException(file + " has no key; it must be a JSON object with a \"key\"");
+        }
+    }
+
+    private static void requireAccepted(String file, Runnable flowable, String fix) {
+        try {
+            flowable.run();
+        } catch (RuntimeException e) {
+            throw new FlowableIllegalArgumentException(
+                    file + " is refused by Flowable: " + Causes.root(e).getMessage() + fix, e);
+        }
+    }
+
+    /** Returns the file's JSON; null if only Flowable can parse it, whose mapper may be more lenient than the plugin's. */
+    private static @Nullable JsonNode parse(String file, String text, Function<String, ?> flowable) {
+        if (text.isBlank()) {
+            throw new FlowableIllegalArgumentException(file + " is empty");
+        }
+        try {
+            return ChannelConfigReader.MAPPER
+                    .reader()
+                    .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .readTree(text);
+        } catch (JsonProcessingException e) {
+            if (accepts(flowable, text)) {
+                return null;
+            }
+            JsonLocation at = e.getLocation();
+            String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+            String problem = text.contains("\0") ? "save it as UTF-8" : e.getOriginalMessage();
+            throw new FlowableIllegalArgumentException(file + " is not valid JSON" + where + ": " + problem, e);
+        }
+    }
+
     private static boolean accepts(Function<String, ?> flowable, String text) {
         try {
             return flowable.apply(text) != null;

@@ -36,7 +36,10 @@ final class AvroSchema extends TopicSchema {
     }
 
     private static String text(byte[] file) {
-        return new String(ByteOrderMark.strip(file), StandardCharsets.UTF_8);
+        if (JsonFiles.isUtf16(file)) {
+            throw new IllegalArgumentException("Not an Avro schema in UTF-8; save it as UTF-8");
+        }
+        return new String(file, StandardCharsets.UTF_8);
     }
 
     /** A writer's defaults are never used, so an invalid one does not make its messages unreadable. */

@@ -3,10 +3,12 @@ package io.github.flowablepubsub.reading;
 import io.github.flowablepubsub.Internal;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.util.ReflectUtil;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ public abstract class TopicSchema {
     /** Loads an Avro schema from an {@code .avsc} file. */
     public static TopicSchema avro(String resource) {
         requireAvro();
-        return AvroSchema.parse(load(resource));
+        return parse(resource, file -> AvroSchema.parse(JsonFiles.asUtf8(resource, file)));
     }
 
     /** Loads an Avro schema from a class that Avro has generated. */
@@ -30,7 +32,7 @@ public abstract class TopicSchema {
 
     /** Loads a Protobuf message type from a descriptor set. */
     public static TopicSchema protobuf(String resource, @Nullable String messageType) {
-        return ProtobufSchema.parse(load(resource), messageType);
+        return parse(resource, file -> ProtobufSchema.parse(file, messageType));
     }
 
     /** Loads a Protobuf message type from a class that protoc has generated. */
@@ -40,7 +42,7 @@ public abstract class TopicSchema {
 
     /** Loads another revision of this schema, for messages that were written with that revision. */
     public final TopicSchema revision(String resource) {
-        return revision(load(resource));
+        return parse(resource, file -> revision(this instanceof AvroSchema ? JsonFiles.asUtf8(resource, file) : file));
     }
 
     abstract TopicSchema revision(byte[] definition);
@@ -91,6 +93,19 @@ public abstract class TopicSchema {
                 : new UnreadableException(
                         "The body does not match the channel's " + format + " schema. It begins like " + framing,
                         cause);
+    }
+
+    /** Loads and parses a file, and names it if that fails. */
+    private static TopicSchema parse(String resource, Function<byte[], TopicSchema> parser) {
+        byte[] file = load(resource);
+        if (new String(file, StandardCharsets.ISO_8859_1).isBlank()) {
+            throw new IllegalArgumentException(resource + " is empty");
+        }
+        try {
+            return parser.apply(file);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(resource + ": " + e.getMessage(), e);
+        }
     }
 
     static byte[] load(String resource) {
