@@ -2,10 +2,13 @@ package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.lab.Models;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,18 +40,25 @@ record CaseFolder(Path path, String key) {
         return key + "-out";
     }
 
-    /** Returns the channel and event files by name. */
-    Map<String, String> definitions() throws IOException {
-        Map<String, String> files = new LinkedHashMap<>();
+    /** Returns the channel and event files by name, in the encoding that they were saved in. */
+    Map<String, byte[]> definitions() throws IOException {
+        Map<String, byte[]> files = new LinkedHashMap<>();
         for (Path file : files(".*\\.(channel|event)")) {
-            files.put(file.getFileName().toString(), text(file));
+            files.put(file.getFileName().toString(), text(file).getBytes(encoding(file)));
         }
         return files;
     }
 
-    String process() throws IOException {
-        List<Path> own = files(".*\\.bpmn");
-        return own.isEmpty() ? generatedProcess() : text(own.get(0));
+    private static Charset encoding(Path file) throws IOException {
+        return Utf8.isWellFormed(Files.readAllBytes(file)) ? StandardCharsets.UTF_8 : Charset.forName("windows-1252");
+    }
+
+    List<String> processes() throws IOException {
+        List<String> own = new ArrayList<>();
+        for (Path file : files(".*\\.bpmn")) {
+            own.add(text(file));
+        }
+        return own.isEmpty() ? List.of(generatedProcess()) : own;
     }
 
     private String generatedProcess() throws IOException {
@@ -57,7 +67,7 @@ record CaseFolder(Path path, String key) {
         StringBuilder extensions =
                 new StringBuilder("<flowable:eventType>" + event.get("key").asText() + "</flowable:eventType>");
         for (JsonNode field : event.get("payload")) {
-            String name = field.get("name").asText();
+            String name = field.path("name").asText();
             extensions.append("<flowable:eventOutParameter source='%s' target='got_%s'/>".formatted(name, name));
             if (waits && field.path("correlationParameter").asBoolean()) {
                 extensions.append(
@@ -112,7 +122,7 @@ record CaseFolder(Path path, String key) {
     }
 
     private String text(Path file) throws IOException {
-        return Files.readString(file)
+        return Files.readString(file, encoding(file))
                 .replace("probeChannel", key)
                 .replace("probe-sub", subscription())
                 .replace("probe-out", outboundTopic())

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.support.Causes;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,8 +74,12 @@ final class CaseRun implements AutoCloseable {
 
     private void deploy() throws IOException {
         try {
-            lab.node.deployEvents(folder.definitions()).deployProcess(folder.process());
-            lab.node.pubsub.inbox().checkModels().forEach(finding -> findings.add(finding.toString()));
+            var deployment = lab.node.events().createDeployment();
+            folder.definitions()
+                    .forEach((name, bytes) -> deployment.addInputStream(name, new ByteArrayInputStream(bytes)));
+            deployment.deploy();
+            folder.processes().forEach(lab.node::deployProcess);
+            lab.node.pubsub.inbox().checkModels().forEach(finding -> findings.add("Model check: " + finding));
         } catch (RuntimeException e) {
             Causes.chain(e).forEach(cause -> refusal.add(String.valueOf(cause.getMessage())));
         }
@@ -152,9 +157,13 @@ final class CaseRun implements AutoCloseable {
                 .as("instances at a user task, with %s", said())
                 .containsExactlyInAnyOrderElementsOf(moved.keySet());
         moved.forEach((name, variables) -> CaseFolder.variables(moves.get(name))
-                .forEach((variable, value) -> assertThat(variables.get(variable))
+                .forEach((variable, value) -> assertThat(comparable(variables.get(variable)))
                         .as("%s of instance %s", variable, name)
                         .isEqualTo(value)));
+    }
+
+    private static Object comparable(Object variable) {
+        return FlowableJson.isNode(variable) ? "json:" + variable : variable;
     }
 
     private List<String> warnings() {
@@ -169,7 +178,10 @@ final class CaseRun implements AutoCloseable {
         List<String> texts = new ArrayList<>(refusal);
         texts.addAll(warnings());
         lab.inbox.rows().stream().map(InboxTable.Row::error).forEach(texts::add);
-        engine.getManagementService().createTimerJobQuery().list().forEach(job -> texts.add(job.getExceptionMessage()));
+        engine.getManagementService()
+                .createTimerJobQuery()
+                .list()
+                .forEach(job -> texts.add("job: " + job.getExceptionMessage()));
         return texts.stream()
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining("\n"))
