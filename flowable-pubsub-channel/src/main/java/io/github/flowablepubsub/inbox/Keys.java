@@ -5,8 +5,13 @@ import com.google.common.hash.Hashing;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Texts;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,15 @@ public final class Keys {
     public static final int MAX_INDEXED_LENGTH = 100;
 
     private static final int HASH_LENGTH = 65;
+
+    /** The whitespace that {@link #original} tries on either side of a key. */
+    private static final List<String> PADDINGS = Stream.concat(
+                    IntStream.rangeClosed(0, 40).mapToObj(" "::repeat),
+                    Stream.of("\t", "\n", "\r", "\r\n", " \n", " \t", "\t\t", "\n\n", "\u3000"))
+            .toList();
+
+    private static final Pattern HASHED = Pattern.compile("(.*)#([0-9a-f]{64})", Pattern.DOTALL);
+    private static final int SHOWN_HASH_LENGTH = 8;
 
     private Keys() {}
 
@@ -63,6 +77,42 @@ public final class Keys {
         }
         String begin = readable.substring(0, Math.min(maxLength - HASH_LENGTH, readable.length()));
         return Texts.storable(begin) + "#" + sha256(chars(key)); // the cut may have split a surrogate pair
+    }
+
+    /**
+     * Reverses {@link #column(String)} for a key with whitespace around it, by trying common paddings against its hash.
+     * Returns any other key as it is stored.
+     */
+    public static String original(String stored) {
+        Matcher hashed = HASHED.matcher(stored);
+        if (!hashed.matches() || stored.length() >= MAX_LENGTH) {
+            return stored;
+        }
+        return PADDINGS.stream()
+                .flatMap(before -> PADDINGS.stream().map(after -> before + hashed.group(1) + after))
+                .filter(key -> sha256(chars(key)).equals(hashed.group(2)))
+                .findFirst()
+                .orElse(stored);
+    }
+
+    /** Returns a stored key for people to read: with signs for the whitespace around it, or else with a short hash. */
+    public static String readable(String stored) {
+        String key = original(stored);
+        Matcher hashed = HASHED.matcher(key);
+        if (hashed.matches()) {
+            return hashed.group(1) + "…#" + hashed.group(2).substring(0, SHOWN_HASH_LENGTH);
+        }
+        int begin = key.length() - key.stripLeading().length();
+        int end = begin + key.strip().length();
+        return signs(key.substring(0, begin)) + key.strip() + signs(key.substring(end));
+    }
+
+    private static String signs(String whitespace) {
+        return whitespace
+                .replace('\t', '⇥')
+                .replace('\n', '↵')
+                .replace('\r', '␍')
+                .replaceAll("\\p{javaWhitespace}", "␣");
     }
 
     /** Returns the key's raw UTF-16 code units. A charset encoder would map all lone surrogates to the same bytes. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param correlationKey the key that the message must have: the value, or {@code a=1,b=2}. Null if the wait has none, or
  *     the instance's variables do not reveal it
  * @param activityName the activity's name in the BPMN model; null if it has none
+ * @param nullKey whether it has subscribed with a correlation value that was null or empty, which no message matches
  */
 public record WaitingInstance(
         String subscription,
@@ -29,7 +30,40 @@ public record WaitingInstance(
         @Nullable Instant expectedBy,
         boolean overdue,
         @Nullable String correlationKey,
-        @Nullable String activityName) {
+        @Nullable String activityName,
+        boolean nullKey) {
+
+    /** Creates a waiting instance whose key is not known to be null. */
+    public WaitingInstance(
+            String subscription,
+            String instance,
+            String definition,
+            @Nullable String businessKey,
+            @Nullable String activity,
+            String event,
+            String channel,
+            Instant since,
+            boolean optional,
+            @Nullable Instant expectedBy,
+            boolean overdue,
+            @Nullable String correlationKey,
+            @Nullable String activityName) {
+        this(
+                subscription,
+                instance,
+                definition,
+                businessKey,
+                activity,
+                event,
+                channel,
+                since,
+                optional,
+                expectedBy,
+                overdue,
+                correlationKey,
+                activityName,
+                false);
+    }
 
     /** Creates a waiting instance without a correlation key and an activity name. */
     public WaitingInstance(

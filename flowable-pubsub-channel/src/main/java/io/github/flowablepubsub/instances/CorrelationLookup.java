@@ -84,8 +84,20 @@ final class CorrelationLookup {
         return variables.isEmpty() ? List.of() : mapper.variableSpellings(variables, key, limit);
     }
 
+    List<String> endedWithVariable(String key, int limit) {
+        return variables.isEmpty() ? List.of() : exactly(key, mapper.endedWithVariable(variables, key, limit));
+    }
+
     List<String> withVariable(String key, int limit) {
-        return variables.isEmpty() ? List.of() : mapper.withVariable(variables, key, limit);
+        return variables.isEmpty() ? List.of() : exactly(key, mapper.withVariable(variables, key, limit));
+    }
+
+    /** Drops the matches that a collation without case has found: they belong to other orders. */
+    private static List<String> exactly(String key, List<InstanceMapper.VariableMatch> matches) {
+        return matches.stream()
+                .filter(match -> match.text().equals(key))
+                .map(InstanceMapper.VariableMatch::instance)
+                .toList();
     }
 
     /**

@@ -5,9 +5,11 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceQueries;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.SuspendedInstances;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
@@ -27,6 +29,7 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
+    private final RootCauseCache causes = new RootCauseCache();
 
     public EngineInstanceQueries(InboxTransactions transactions, ChannelRegistry channels) {
         this.transactions = transactions;
@@ -80,10 +83,32 @@ public final class EngineInstanceQueries implements InstanceQueries {
     }
 
     @Override
-    public @Nullable FailedJob failedJob(InboxSession session, String instance, String job) {
-        List<FailedJob> found =
-                new FailedJobQuery(session).find(List.of(Texts.inBasicPlane(instance)), Texts.inBasicPlane(job), 1);
+    public @Nullable FailedJob failedJob(InboxSession session, @Nullable String instance, String job) {
+        List<String> instances = instance == null ? null : List.of(Texts.inBasicPlane(instance));
+        List<FailedJob> found = new FailedJobQuery(session).find(instances, Texts.inBasicPlane(job), 1);
         return found.isEmpty() ? null : found.get(0);
+    }
+
+    @Override
+    public FailedJobs failedJobs(int limit) {
+        return transactions.call(session -> new FailedJobGroups(session, channels).largest(causes, limit));
+    }
+
+    @Override
+    public FailedJobs.Members failedJobsOf(String group, int limit) {
+        return transactions.call(session -> new FailedJobGroups(session, channels).members(causes, group, limit));
+    }
+
+    @Override
+    public SuspendedInstances suspended(int limit) {
+        return transactions.call(session -> SuspendedQuery.find(session, channels, limit));
+    }
+
+    @Override
+    public @Nullable String keyChangeWarning(String from, String to) {
+        return transactions
+                .call(session -> Optional.ofNullable(KeyChange.warning(session, channels, from, to)))
+                .orElse(null);
     }
 
     @Override

@@ -91,12 +91,15 @@ record Expectation(
         return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
     }
 
+    /** Returns whether a channel's messages can reach the instances of a tenant. */
+    static boolean reaches(RegisteredChannel channel, String tenant) {
+        String own = channel.id().tenantId();
+        return own.isEmpty() || own.equals(tenant) || channel.config().channelEventTenantIdDetection() != null;
+    }
+
     private static boolean serves(RegisteredChannel channel, WaitPoint point) {
         InstanceMapper.WaitGroup group = point.group();
-        String tenant = channel.id().tenantId();
-        if (!tenant.isEmpty()
-                && !tenant.equals(group.tenantId())
-                && channel.config().channelEventTenantIdDetection() == null) {
+        if (!reaches(channel, group.tenantId())) {
             return false;
         }
         if (!group.eventType().equals("message")) {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks periodically for overdue instances and unsent events, and reports instances that have become overdue. */
+/** Checks periodically for overdue instances, unsent events and failed jobs, and reports instances that have become overdue. */
 @Internal
 public final class InstanceMonitor {
     private static final Logger log = LoggerFactory.getLogger(InstanceMonitor.class);
@@ -65,7 +65,11 @@ public final class InstanceMonitor {
         channels.all().forEach(channel -> counts.putIfAbsent(channel.id().key(), 0L));
         status = transactions.call(session -> {
             SendQuery sends = new SendQuery(session);
-            return new InstanceStatus(counts, sends.find(null, null, 0).channels(), sends.pendingAges());
+            return new InstanceStatus(
+                    counts,
+                    sends.find(null, null, 0).channels(),
+                    sends.pendingAges(),
+                    new FailedJobGroups(session, channels).counts());
         });
     }
 

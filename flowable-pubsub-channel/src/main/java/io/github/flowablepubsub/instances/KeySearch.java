@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * from one possible spelling to the next, and never scans the messages or instances.
  */
 final class KeySearch {
-    private static final int MAX_KEYS = 20;
+    static final int MAX_KEYS = 20;
     private static final int MAX_SEEKS = 100;
     private static final int MAX_SPELLINGS = 100;
 
@@ -36,7 +36,10 @@ final class KeySearch {
         this.text = text;
     }
 
-    /** Returns the keys of messages, operator actions and instances that equal the text or begin with it. */
+    /**
+     * Returns the keys of messages, operator actions and instances that equal the text or begin with it: one more than
+     * {@link #MAX_KEYS} if there are more.
+     */
     List<String> storedKeys() {
         Set<String> keys = new TreeSet<>();
         // A linguistic collation sorts all spellings together, the lower-case one first.
@@ -46,10 +49,12 @@ final class KeySearch {
             prefixes.add(key.substring(0, text.length()));
         }
         String pattern = text.replaceAll("([!%_])", "!$1") + "%";
-        prefixes.stream().limit(MAX_KEYS).forEach(prefix -> keys.addAll(mapper.keysFrom(prefix, pattern, MAX_KEYS)));
+        prefixes.stream()
+                .limit(MAX_KEYS)
+                .forEach(prefix -> keys.addAll(mapper.keysFrom(prefix, pattern, MAX_KEYS + 1)));
         return keys.stream()
                 .sorted(Comparator.comparing(key -> !key.equalsIgnoreCase(text)))
-                .limit(MAX_KEYS)
+                .limit(MAX_KEYS + 1)
                 .toList();
     }
 

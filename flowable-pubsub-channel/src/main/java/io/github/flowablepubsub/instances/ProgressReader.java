@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Progress;
@@ -11,6 +12,7 @@ import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityCount;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
+import io.github.flowablepubsub.store.ProgressMapper.Visit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +25,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.EndEvent;
+import org.flowable.bpmn.model.EventGateway;
 import org.flowable.bpmn.model.EventSubProcess;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
@@ -84,16 +88,25 @@ final class ProgressReader {
     }
 
     private Progress read() {
-        Set<String> visited = new LinkedHashSet<>(mapper.visited(activities, instance));
-        List<String> path = visited.stream()
-                .filter(id -> element(id) instanceof FlowNode node && wasPassed(node, visited))
+        Map<String, Visit> visits = Maps.uniqueIndex(mapper.visits(activities, instance), Visit::activity);
+        List<String> path = visits.keySet().stream()
+                .filter(id -> element(id) instanceof FlowNode node && wasPassed(node, visits))
                 .toList();
-        List<String> flows = visited.stream()
-                .filter(id -> element(id) instanceof SequenceFlow)
+        // An event-based gateway sends a token down each of its flows, and cancels all but one.
+        List<String> flows = visits.keySet().stream()
+                .filter(id -> element(id) instanceof SequenceFlow flow
+                        && (!(flow.getSourceFlowElement() instanceof EventGateway)
+                                || path.contains(flow.getTargetRef())))
+                .toList();
+        List<String> interrupted = visits.values().stream()
+                .filter(visit -> visit.interrupted() > 0)
+                .map(Visit::activity)
+                .filter(id -> element(id) instanceof FlowNode node && !isListener(node) && !path.contains(id))
                 .toList();
         List<Progress.Tokens> tokens = activities == ActivityTable.ACT_RU_ACTINST ? tokens() : List.of();
-        Stream<String> mentioned = Stream.concat(path.stream(), tokens.stream().map(Progress.Tokens::activity));
-        return new Progress(drawing.xml(), names(mentioned), path, flows, tokens, calls());
+        Stream<String> mentioned = Stream.of(path, interrupted, Lists.transform(tokens, Progress.Tokens::activity))
+                .flatMap(List::stream);
+        return new Progress(drawing.xml(), names(mentioned), path, flows, tokens, calls(), interrupted);
     }
 
     private @Nullable FlowElement element(String id) {
@@ -101,20 +114,22 @@ final class ProgressReader {
     }
 
     /** Returns whether the engine gives this element an execution and an activity instance before it occurs. */
-    private static boolean isListener(@Nullable FlowElement element) {
+    static boolean isListener(@Nullable FlowElement element) {
         return element instanceof BoundaryEvent
                 || (element instanceof StartEvent && element.getParentContainer() instanceof EventSubProcess);
     }
 
     /** Returns false for a visited element that still waits or was cancelled, as far as its outgoing flows show. */
-    private static boolean wasPassed(FlowNode node, Set<String> visited) {
+    private static boolean wasPassed(FlowNode node, Map<String, Visit> visits) {
         if (node.getOutgoingFlows().isEmpty()) {
-            return !isListener(node);
+            return node instanceof EndEvent
+                    || (!isListener(node)
+                            && Objects.requireNonNull(visits.get(node.getId())).completed() > 0);
         }
         // The engine makes up an id for a flow that has none.
         return node.getOutgoingFlows().stream()
-                .anyMatch(flow -> visited.contains(flow.getId())
-                        || visited.contains("_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef()));
+                .anyMatch(flow -> visits.containsKey(flow.getId())
+                        || visits.containsKey("_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef()));
     }
 
     private List<Progress.Tokens> tokens() {

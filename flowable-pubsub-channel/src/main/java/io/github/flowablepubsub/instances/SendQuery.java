@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
+import io.github.flowablepubsub.store.ProgressMapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,5 +139,12 @@ final class SendQuery {
         return channels.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Task(task.getEventType(), channels, task.isTriggerable()));
+    }
+
+    /** Returns whether {@link #find} lists the jobs at a place. */
+    boolean lists(ProgressMapper.JobPlace place) {
+        return ("async-send-event".equals(place.handler()) || "async-continuation".equals(place.handler()))
+                && place.activity() != null
+                && task(place.definition(), place.activity()).isPresent();
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.InstanceMapper.VariableText;
@@ -66,6 +67,10 @@ final class SubscriptionKeys {
             }
         }
         return keys;
+    }
+
+    boolean isNullKey(WaitRow row) {
+        return NullKeys.isNullKey(parameters(row), row.configuration());
     }
 
     private Map<String, String> parameters(WaitRow row) {

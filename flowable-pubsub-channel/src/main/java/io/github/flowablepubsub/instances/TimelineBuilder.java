@@ -10,6 +10,7 @@ import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
+import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.flowable.bpmn.model.CallActivity;
+import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.Gateway;
+import org.flowable.bpmn.model.SubProcess;
+import org.flowable.bpmn.model.UserTask;
 import org.jspecify.annotations.Nullable;
 
 /** Merges messages, operator actions and the engine's record of some instances into one timeline, within a transaction. */
@@ -81,7 +87,7 @@ final class TimelineBuilder {
         entries.add(new Timeline.Action(action.at().toInstant(), action));
     }
 
-    Timeline build(List<String> suggestions, boolean complete) {
+    Timeline build(List<String> suggestions, boolean moreSuggestions, boolean complete) {
         List<WaitingInstance> waiting = List.of();
         List<Sends.Send> unsent = List.of();
         List<FailedJob> failed = List.of();
@@ -97,7 +103,7 @@ final class TimelineBuilder {
             addHistory(new SendHistory(session, definitions, sends, unsent));
         }
         entries.sort(Comparator.comparing(Timeline.Entry::at));
-        return new Timeline(entries, namedInstances(), waiting, unsent, suggestions, complete, failed);
+        return new Timeline(entries, namedInstances(), waiting, unsent, suggestions, complete, failed, moreSuggestions);
     }
 
     private void add(WaitingInstance wait) {
@@ -167,8 +173,41 @@ final class TimelineBuilder {
                         names.getOrDefault(row.definition(), row.definition()),
                         correlationKey(row),
                         callers.get(row.id()),
-                        activityNames.getOrDefault(row.id(), Map.of())))
+                        activityNames.getOrDefault(row.id(), Map.of()),
+                        Timeline.Status.valueOf(row.status()),
+                        row.tenantId(),
+                        row.ended() == null ? positions(row) : List.of()))
                 .toList();
+    }
+
+    private List<Timeline.Position> positions(InstanceRow instance) {
+        List<Timeline.Position> positions = new ArrayList<>();
+        for (ProgressMapper.PositionRow row : session.progress().positions(instance.id())) {
+            FlowElement element =
+                    definitions.element(instance.definition(), row.activity()).orElse(null);
+            if (!(element instanceof SubProcess) && !ProgressReader.isListener(element)) {
+                positions.add(new Timeline.Position(
+                        row.activity(),
+                        definitions.activityName(instance.definition(), row.activity()),
+                        kind(element, row),
+                        row.due()));
+            }
+        }
+        return positions;
+    }
+
+    private static Timeline.Position.Kind kind(@Nullable FlowElement element, ProgressMapper.PositionRow row) {
+        if (row.due() != null) {
+            return Timeline.Position.Kind.TIMER;
+        } else if (element instanceof UserTask) {
+            return Timeline.Position.Kind.USER_TASK;
+        } else if (element instanceof CallActivity) {
+            return Timeline.Position.Kind.CALL;
+        } else if (element instanceof Gateway gateway
+                && gateway.getIncomingFlows().size() > 1) {
+            return Timeline.Position.Kind.JOIN;
+        }
+        return Timeline.Position.Kind.OTHER;
     }
 
     private @Nullable String correlationKey(InstanceRow instance) {

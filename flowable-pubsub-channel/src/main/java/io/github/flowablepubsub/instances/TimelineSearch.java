@@ -74,7 +74,9 @@ final class TimelineSearch {
         addKey(text);
 
         KeySearch search = new KeySearch(mapper, correlations, forEngineTables(text));
-        Set<String> suggestions = new LinkedHashSet<>(search.storedKeys());
+        List<String> storedKeys = search.storedKeys();
+        Set<String> suggestions =
+                new LinkedHashSet<>(storedKeys.subList(0, Math.min(storedKeys.size(), KeySearch.MAX_KEYS)));
         if (messages.isEmpty() && instances.isEmpty() && actions.isEmpty()) {
             suggestions.addAll(search.keysOfInstances());
             // Keys that differ in case are different orders, so several spellings are only suggested.
@@ -87,16 +89,22 @@ final class TimelineSearch {
             }
         }
         suggestions.remove(text);
-        return timeline(List.copyOf(suggestions));
+        return timeline(List.copyOf(suggestions), storedKeys.size() > KeySearch.MAX_KEYS);
     }
 
     Timeline byRow(long row) {
         addMessages(Stream.ofNullable(session.operators().message(row)).toList());
         addActions(ActionMapper.AuditColumn.INBOX_ID_, List.of(row));
-        return timeline(List.of());
+        return timeline(List.of(), false);
     }
 
-    private Timeline timeline(List<String> suggestions) {
+    /** Returns whether a running or ended instance is known by a stored correlation key. */
+    boolean hasInstance(String key) {
+        addKey(key);
+        return !instances.isEmpty();
+    }
+
+    private Timeline timeline(List<String> suggestions, boolean moreSuggestions) {
         addRelated();
         TimelineBuilder timeline = new TimelineBuilder(session, channels, correlations, instances, callers);
         messages.values()
@@ -104,6 +112,7 @@ final class TimelineSearch {
         actions.values().forEach(timeline::add);
         return timeline.build(
                 suggestions,
+                moreSuggestions,
                 messages.size() < MAX_ENTRIES && actions.size() < MAX_ENTRIES && instances.size() < MAX_INSTANCES);
     }
 
@@ -171,12 +180,15 @@ final class TimelineSearch {
             return;
         }
         List<String> stored = List.of(Keys.column(key));
-        addInstances(false, correlations.subscribers(key, MAX_INSTANCES));
+        addInstances(false, correlations.subscribers(Keys.original(key), MAX_INSTANCES));
         addInstances(true, List.of(key));
         addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.CORRELATION_KEY_, stored, MAX_ENTRIES));
         addActions(ActionMapper.AuditColumn.CORRELATION_KEY_, stored);
         if (instances.values().stream().allMatch(instance -> instance.ended() != null)) {
             addInstances(false, correlations.withVariable(forEngineTables(key), MAX_INSTANCES));
+        }
+        if (instances.isEmpty() && engine.isDbHistoryUsed()) {
+            addInstances(false, correlations.endedWithVariable(forEngineTables(key), MAX_INSTANCES));
         }
     }
 
@@ -214,7 +226,9 @@ final class TimelineSearch {
         List<String> comparable = values.stream().map(this::forEngineTables).toList();
         for (InstanceMapper.InstanceTable table : instanceTables()) {
             for (InstanceMapper.InstanceRow row : mapper.instances(table, byBusinessKey, comparable, MAX_INSTANCES)) {
-                if (instances.size() < MAX_INSTANCES || instances.containsKey(row.id())) {
+                // The table's collation may ignore case.
+                boolean exact = !byBusinessKey || comparable.contains(row.businessKey());
+                if (exact && (instances.size() < MAX_INSTANCES || instances.containsKey(row.id()))) {
                     instances.putIfAbsent(row.id(), row);
                     found.add(row.id());
                 }

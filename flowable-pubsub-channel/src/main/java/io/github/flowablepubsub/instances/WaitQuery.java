@@ -228,7 +228,8 @@ final class WaitQuery {
      */
     List<WaitingInstance> describe(List<WaitRow> found, Map<String, String> keysByHash) {
         List<WaitRow> rows = known(found);
-        Map<String, String> keys = new SubscriptionKeys(mapper, row -> groups.get(row.group())).of(rows);
+        SubscriptionKeys subscriptions = new SubscriptionKeys(mapper, row -> groups.get(row.group()));
+        Map<String, String> keys = subscriptions.of(rows);
         List<WaitingInstance> described = new ArrayList<>();
         for (WaitRow row : rows) {
             Expectation expected = groups.get(row.group());
@@ -247,7 +248,8 @@ final class WaitQuery {
                     by,
                     by != null && !by.isAfter(now),
                     known == null ? keys.get(row.id()) : known,
-                    expected.point().activityName()));
+                    expected.point().activityName(),
+                    subscriptions.isNullKey(row)));
         }
         return described;
     }

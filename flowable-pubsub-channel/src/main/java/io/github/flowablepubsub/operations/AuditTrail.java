@@ -5,6 +5,7 @@ import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,14 +61,39 @@ record AuditTrail(InboxSession session) {
         return session.actions().auditPageOf(operation, mark(operation) + "%", before, limit);
     }
 
-    Optional<AuditEntry> entry(long id) {
+    private Optional<AuditEntry> entry(long id) {
         return session.actions().auditBy(ActionMapper.AuditColumn.ID_, List.of(id), 1).stream()
                 .findFirst();
     }
 
+    /**
+     * Returns the first entry of a bulk operation that an action continues. Refuses another operation, in whose line of
+     * the audit trail the action would be hidden.
+     */
+    AuditEntry requireOwn(long operation, OperatorAction action) {
+        return entry(operation)
+                .filter(first -> beginsBulk(first)
+                        && first.action().equals(action.kind().name())
+                        && action.actor().equals(first.actor())
+                        && Objects.equals(action.why(), first.why()))
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "operation is " + operation
+                                        + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one"));
+    }
+
     /** Returns the id of the newest bulk operation that began with this message. */
     Optional<Long> bulkBegunWith(long row) {
-        return session.actions().auditBy(ActionMapper.AuditColumn.INBOX_ID_, List.of(row), RECENT_ENTRIES).stream()
+        return bulkBegunWith(ActionMapper.AuditColumn.INBOX_ID_, row);
+    }
+
+    /** Returns the id of the newest bulk operation that began with a job of this instance. */
+    Optional<Long> bulkBegunWith(String instance) {
+        return bulkBegunWith(ActionMapper.AuditColumn.INSTANCE_ID_, instance);
+    }
+
+    private Optional<Long> bulkBegunWith(ActionMapper.AuditColumn column, Object subject) {
+        return session.actions().auditBy(column, List.of(subject), RECENT_ENTRIES).stream()
                 .filter(AuditTrail::beginsBulk)
                 .map(AuditEntry::id)
                 .findFirst();

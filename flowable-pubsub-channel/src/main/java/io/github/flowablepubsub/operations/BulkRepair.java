@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +91,8 @@ final class BulkRepair {
      */
     InboxBulk selected(Collection<Long> ids, @Nullable Long continued) {
         if (continued != null) {
-            checkOwn(continued);
+            OperatorAction action = new OperatorAction(kind, actor, why);
+            transactions.call(session -> new AuditTrail(session).requireOwn(continued, action));
         }
         operation = continued;
         List<Long> ordered = ids.stream()
@@ -107,23 +107,6 @@ final class BulkRepair {
             }
         }
         return result(null);
-    }
-
-    /** Refuses to add entries to another operation, in whose line of the audit trail they would be hidden. */
-    private void checkOwn(long continued) {
-        OperatorAction action = new OperatorAction(kind, actor, why);
-        boolean own = transactions
-                .call(session -> new AuditTrail(session).entry(continued))
-                .filter(first -> AuditTrail.beginsBulk(first)
-                        && first.action().equals(kind.name())
-                        && action.actor().equals(first.actor())
-                        && Objects.equals(action.why(), first.why()))
-                .isPresent();
-        if (!own) {
-            throw new IllegalArgumentException(
-                    "operation is " + continued
-                            + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
-        }
     }
 
     private List<InboxMessage> matching(List<Long> ids) {

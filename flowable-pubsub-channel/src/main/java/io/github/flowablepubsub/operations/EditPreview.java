@@ -12,8 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the edit would be refused; null if it would be accepted
  * @param correlationKey the correlation key after the edit; null if there is none, or the edit would be refused
  * @param events the events in the edited message; empty if the edit would be refused
+ * @param warning says that the edit may take the message from one business object to another; null if it keeps its
+ *     key, or only corrects the spelling of a key that has no instance
  */
-public record EditPreview(@Nullable String problem, @Nullable String correlationKey, List<Event> events) {
+public record EditPreview(
+        @Nullable String problem, @Nullable String correlationKey, List<Event> events, @Nullable String warning) {
+
+    /** Creates a preview without a warning. */
+    public EditPreview(@Nullable String problem, @Nullable String correlationKey, List<Event> events) {
+        this(problem, correlationKey, events, null);
+    }
+
+    EditPreview withWarning(@Nullable String warning) {
+        return new EditPreview(problem, correlationKey, events, warning);
+    }
 
     /**
      * One event that the edited message would produce.

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxSession;
@@ -132,7 +133,8 @@ record Explanation(
             return because("Nothing holds it back any more.", "It continues within about a minute, by default.");
         } else if (is(Reason.SUSPENDED)) {
             return because(
-                    "Its receiver is suspended.", "Activate the receiver. The message does not expire meanwhile.");
+                    message.error() == null ? "Its receiver is suspended." : Texts.printable(message.error()) + ".",
+                    "Activate the receiver, or delete it if it is retired. The message does not expire meanwhile.");
         } else if (is(Reason.NO_MATCH) && message.expiresAt() == null) {
             // Only a reply whose request is unsent waits without a time to live.
             return because(
@@ -200,7 +202,8 @@ record Explanation(
     }
 
     private String eventAndKey() {
-        return "event " + quoted(message.eventKey()) + " with key " + quoted(message.correlationKey());
+        String key = message.correlationKey();
+        return "event " + quoted(message.eventKey()) + " with key " + quoted(key == null ? null : Keys.readable(key));
     }
 
     /** Returns the word by which the console shows a state. */

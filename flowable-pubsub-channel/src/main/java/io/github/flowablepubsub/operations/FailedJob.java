@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param nextAttempt when the job executor retries it; null unless the state is {@code FAILING}
  * @param exception class name of the root cause; null if the job has no stack trace
  * @param error the exception's message, which may quote the instance's data; null if it has none
+ * @param cause the message of the innermost exception that has one, which may quote the instance's data too; null if
+ *     there is none
  */
 public record FailedJob(
         String job,
@@ -21,7 +23,21 @@ public record FailedJob(
         @Nullable String activityName,
         @Nullable Instant nextAttempt,
         @Nullable String exception,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable String cause) {
+
+    /** Creates a job whose error is also its cause. */
+    public FailedJob(
+            String job,
+            State state,
+            String instance,
+            @Nullable String activity,
+            @Nullable String activityName,
+            @Nullable Instant nextAttempt,
+            @Nullable String exception,
+            @Nullable String error) {
+        this(job, state, instance, activity, activityName, nextAttempt, exception, error, error);
+    }
 
     /** What the engine does with a failed job next. */
     public enum State {

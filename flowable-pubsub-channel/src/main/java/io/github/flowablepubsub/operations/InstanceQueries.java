@@ -24,9 +24,23 @@ public interface InstanceQueries {
     /** Finds the unsent event of a job, within the caller's transaction; null if the job is no such send. */
     Sends.@Nullable Send unsent(InboxSession session, String job);
 
-    /** Finds a failed job of an instance, within the caller's transaction; null if the instance has no such job. */
+    /**
+     * Finds a failed job, within the caller's transaction; null if there is none.
+     *
+     * @param instance the instance that must have the job; null for any process instance
+     */
     @Nullable
-    FailedJob failedJob(InboxSession session, String instance, String job);
+    FailedJob failedJob(InboxSession session, @Nullable String instance, String job);
+
+    FailedJobs failedJobs(int limit);
+
+    FailedJobs.Members failedJobsOf(String group, int limit);
+
+    SuspendedInstances suspended(int limit);
+
+    /** Returns the warning for an edit that gives a message another correlation key; null if there is none. */
+    @Nullable
+    String keyChangeWarning(String from, String to);
 
     Timeline search(String text);
 

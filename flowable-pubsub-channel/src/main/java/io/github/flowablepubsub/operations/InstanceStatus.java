@@ -5,15 +5,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of this node's last check of waiting instances and sends, for health and metrics.
+ * The result of this node's last check of waiting instances, sends and failed jobs, for health and metrics.
  *
  * @param overdue overdue instances by channel key; zero for a deployed channel without any. The empty key counts those
  *     whose channel is not known
  * @param outbound the counts of unsent events of each outbound channel
  * @param pendingAges the age of the oldest pending send of each outbound channel that has one
+ * @param failedJobs the other failed jobs of the processes that use a Pub/Sub channel
  */
 public record InstanceStatus(
-        Map<String, Long> overdue, List<Sends.Channel> outbound, Map<String, Duration> pendingAges) {
+        Map<String, Long> overdue,
+        List<Sends.Channel> outbound,
+        Map<String, Duration> pendingAges,
+        FailedJobs.Counts failedJobs) {
+
+    /** Creates a status without failed jobs. */
+    public InstanceStatus(Map<String, Long> overdue, List<Sends.Channel> outbound, Map<String, Duration> pendingAges) {
+        this(overdue, outbound, pendingAges, FailedJobs.Counts.NONE);
+    }
 
     /** Creates a status without the ages of pending sends. */
     public InstanceStatus(Map<String, Long> overdue, List<Sends.Channel> outbound) {

@@ -8,7 +8,11 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
@@ -42,7 +46,41 @@ final class JobRetry {
     }
 
     boolean retryJob(String instance, String job, OperatorAction action) {
-        return unlessMoved(job, session -> retryJob(session, instance, job, action));
+        return unlessMoved(job, session -> retryJob(session, instance, job, action) != null);
+    }
+
+    /**
+     * Retries jobs of process instances, each in a transaction of its own.
+     *
+     * @param continued the operation that an earlier call began; null to begin one
+     */
+    FailedJobs.Retried retryJobs(Collection<String> jobs, @Nullable Long continued, OperatorAction action) {
+        if (continued != null) {
+            transactions.call(session -> new AuditTrail(session).requireOwn(continued, action));
+        }
+        Set<String> distinct = new LinkedHashSet<>(jobs);
+        Long operation = continued;
+        int done = 0;
+        for (String job : distinct) {
+            Long begun = operation;
+            OperatorAction marked =
+                    new OperatorAction(action.kind(), action.actor(), action.why(), AuditTrail.mark(begun));
+            AtomicReference<Long> first = new AtomicReference<>(begun);
+            boolean retried = unlessMoved(job, session -> {
+                FailedJob failed = retryJob(session, null, job, marked);
+                if (failed != null && begun == null) {
+                    first.set(new AuditTrail(session)
+                            .bulkBegunWith(failed.instance())
+                            .orElseThrow());
+                }
+                return failed != null;
+            });
+            if (retried) {
+                operation = first.get();
+                done++;
+            }
+        }
+        return new FailedJobs.Retried(done, distinct.size() - done, operation);
     }
 
     private boolean unlessMoved(String job, Function<InboxSession, Boolean> retry) {
@@ -77,10 +115,11 @@ final class JobRetry {
         return true;
     }
 
-    private boolean retryJob(InboxSession session, String instance, String job, OperatorAction action) {
+    private @Nullable FailedJob retryJob(
+            InboxSession session, @Nullable String instance, String job, OperatorAction action) {
         FailedJob failed = makeExecutable(session, instance, job);
         if (failed == null) {
-            return false;
+            return null;
         }
         String activity = failed.activityName() == null ? failed.activity() : failed.activityName();
         action.audit(
@@ -93,7 +132,7 @@ final class JobRetry {
                 Texts.printable(action.actor()),
                 failed.instance(),
                 failed.job()));
-        return true;
+        return failed;
     }
 
     private ActionMapper.Subject subject(InboxSession session, ChannelId channel, String instance) {
@@ -101,7 +140,7 @@ final class JobRetry {
     }
 
     /** Returns the job as it was before; null unless it is a failing or dead-lettered job of this instance. */
-    private @Nullable FailedJob makeExecutable(InboxSession session, String instance, String job) {
+    private @Nullable FailedJob makeExecutable(InboxSession session, @Nullable String instance, String job) {
         FailedJob failed = instances.failedJob(session, instance, job);
         if (failed == null) {
             return null;

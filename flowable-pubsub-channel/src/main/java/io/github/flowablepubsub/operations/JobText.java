@@ -49,7 +49,7 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
                 .collect(Collectors.joining("\n"));
         String toDo = Reason.advice(row.reason())
                 + "\nThen move this job: the message is retried. Or delete it: the message is discarded."
-                + (consoleUrl == null ? "" : "\nIn the browser: " + consoleUrl + "#/" + row.id());
+                + (consoleUrl == null ? "" : "\nIn the browser: " + consoleUrl + "?at=/" + row.id());
         return """
                 A Pub/Sub message reached no process. It is kept in FLW_PUBSUB_INBOX until someone decides.
 

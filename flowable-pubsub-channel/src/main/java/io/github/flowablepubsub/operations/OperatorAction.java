@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;
@@ -25,7 +27,9 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
         PAUSE,
         RESUME,
         RETRY_SEND,
-        RETRY_JOB
+        RETRY_JOB,
+        RETRY_JOBS,
+        CHANGE_KEY
     }
 
     OperatorAction {
@@ -46,6 +50,26 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
     /** Writes the audit entry, in the transaction of the change. */
     void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
         session.actions().audit(subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT));
+    }
+
+    /**
+     * Writes the audit entries of an edit: one under the message's new key, and one under its former key if that
+     * differs. So both timelines show the edit, even after the row is deleted.
+     */
+    void auditEdit(InboxSession session, InboxMessage before, InboxMessage after, String formerState) {
+        String formerKey = before.correlationKey();
+        if (formerKey != null && !formerKey.equals(after.correlationKey())) {
+            new OperatorAction(Kind.CHANGE_KEY, actor, why)
+                    .audit(
+                            session,
+                            new ActionMapper.Subject(before.channel(), null, null, formerKey, null),
+                            "row " + before.id() + ", new key " + keyOf(after));
+        }
+        audit(session, ActionMapper.Subject.of(after, null), formerState + ", key " + keyOf(before));
+    }
+
+    private static String keyOf(InboxMessage message) {
+        return message.correlationKey() == null ? "unknown" : Keys.readable(message.correlationKey());
     }
 
     static String required(String what, @Nullable String value) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param path ids of the activities, events and gateways that a token has passed or ended at, in the order of their first visit
  * @param flows ids of the sequence flows that were taken
  * @param calls the latest 20 process instances that this one has called, oldest first
+ * @param interrupted ids of the activities and events that were cancelled while a token was there, and never passed
  */
 public record Progress(
         @Nullable String bpmn,
@@ -19,7 +20,19 @@ public record Progress(
         List<String> path,
         List<String> flows,
         List<Tokens> tokens,
-        List<Call> calls) {
+        List<Call> calls,
+        List<String> interrupted) {
+
+    /** Creates a progress without interrupted activities. */
+    public Progress(
+            @Nullable String bpmn,
+            Map<String, String> names,
+            List<String> path,
+            List<String> flows,
+            List<Tokens> tokens,
+            List<Call> calls) {
+        this(bpmn, names, path, flows, tokens, calls, List.of());
+    }
 
     /** The state of a token. */
     public enum State {

@@ -268,7 +268,12 @@ public final class PubSubInboxService {
      * @return empty if there is no such row
      */
     public Optional<EditPreview> preview(long id, byte[] body, Map<String, String> attributes) {
-        return get(id).map(row -> transactions.call(session -> editor.preview(row, InboxContent.of(body, attributes))));
+        return get(id).map(row -> {
+            EditPreview preview = transactions.call(session -> editor.preview(row, InboxContent.of(body, attributes)));
+            String from = row.correlationKey();
+            String to = preview.correlationKey();
+            return from == null || to == null ? preview : preview.withWarning(instances.keyChangeWarning(from, to));
+        });
     }
 
     /**
@@ -446,11 +451,13 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Returns up to five instances that wait for a message's event with nearly its correlation key. The search is
-     * bounded: it finds a key with one typo among all instances, and one with more typos among the newest 500.
+     * Returns up to five instances that wait for a message's event with another spelling of its correlation key: one
+     * that differs in case, whitespace, separators, look-alike characters or two swapped letters, but never in a number.
+     * The search is bounded: it finds a key with one typo among all instances, and one with more among the newest 500.
      *
      * @param id id of the message's row
-     * @return empty if there is no such row, or its message has no key
+     * @return empty if there is no such row, its message has no key, several spellings fit, or the key has a running or
+     *     ended instance of its own, which {@link #timeline} returns
      */
     public List<WaitingInstance> similar(long id) {
         return instances.similar(id);
@@ -502,6 +509,54 @@ public final class PubSubInboxService {
     public boolean retryJob(String instance, String job, String actor, @Nullable String why) {
         return new JobRetry(transactions, instances)
                 .retryJob(instance, job, new OperatorAction(OperatorAction.Kind.RETRY_JOB, actor, why));
+    }
+
+    /**
+     * Returns the failed jobs of the processes that use a Pub/Sub channel, in up to {@code limit} groups. The first call
+     * on a node reads the stack trace of each job; later calls read only new ones.
+     *
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
+    public FailedJobs failedJobs(int limit) {
+        checkLimit(limit);
+        return instances.failedJobs(limit);
+    }
+
+    /**
+     * Returns up to {@code limit} jobs of a group, and the ids for {@link #retryJobs}.
+     *
+     * @param group {@link FailedJobs.Group#id()} of the group
+     * @return a result without jobs if there is no such group
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
+    public FailedJobs.Members failedJobsOf(String group, int limit) {
+        checkLimit(limit);
+        return instances.failedJobsOf(group, limit);
+    }
+
+    /**
+     * Retries those of the given jobs of process instances that are still failing or dead-lettered, as
+     * {@link #retryJob} does. They are one line of the audit trail.
+     *
+     * @param operation {@link FailedJobs.Retried#operation()} of the previous call, to continue its line; null for the
+     *     first call
+     * @param why the reason for the audit trail; may be null
+     * @throws IllegalArgumentException if the actor is blank, or the operation has another action, actor or reason
+     */
+    public FailedJobs.Retried retryJobs(
+            Collection<String> jobs, @Nullable Long operation, String actor, @Nullable String why) {
+        return new JobRetry(transactions, instances)
+                .retryJobs(jobs, operation, new OperatorAction(OperatorAction.Kind.RETRY_JOBS, actor, why));
+    }
+
+    /**
+     * Counts the suspended instances of the processes that use a Pub/Sub channel, and lists up to {@code limit} of them.
+     *
+     * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
+     */
+    public SuspendedInstances suspended(int limit) {
+        checkLimit(limit);
+        return instances.suspended(limit);
     }
 
     /**

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param suggestions other keys that begin with the search text
  * @param complete false if there are more messages, instances or operator actions than a timeline holds
  * @param failedJobs up to 200 failed jobs of its instances, dead-lettered ones first, without those of {@code unsent}
+ * @param moreSuggestions whether more keys begin with the search text than {@code suggestions} holds
  */
 public record Timeline(
         List<Entry> entries,
@@ -25,7 +26,20 @@ public record Timeline(
         List<Sends.Send> unsent,
         List<String> suggestions,
         boolean complete,
-        List<FailedJob> failedJobs) {
+        List<FailedJob> failedJobs,
+        boolean moreSuggestions) {
+
+    /** Creates a timeline whose suggestions are complete. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete,
+            List<FailedJob> failedJobs) {
+        this(entries, instances, waiting, unsent, suggestions, complete, failedJobs, false);
+    }
 
     /** Creates a timeline without failed jobs. */
     public Timeline(
@@ -38,6 +52,43 @@ public record Timeline(
         this(entries, instances, waiting, unsent, suggestions, complete, List.of());
     }
 
+    /** The status of a process or case instance. */
+    public enum Status {
+        /** The instance is active. */
+        RUNNING,
+        /** The instance can't continue until it is activated. */
+        SUSPENDED,
+        /** The instance has run to its end. */
+        ENDED,
+        /** A terminate end event or an error has ended the process instance, or the case was terminated. */
+        TERMINATED,
+        /** The process instance was deleted, or its call activity was interrupted. */
+        CANCELLED
+    }
+
+    /**
+     * An activity at which a running process instance has tokens.
+     *
+     * @param name its name in the model; null if it has none
+     * @param due when its timer fires; null unless the kind is {@code TIMER}
+     */
+    public record Position(String activity, @Nullable String name, Kind kind, @Nullable Instant due) {
+
+        /** What a token waits for at its position. */
+        public enum Kind {
+            /** A person has to complete the task. */
+            USER_TASK,
+            /** A timer has to fire. */
+            TIMER,
+            /** A called process has to end. */
+            CALL,
+            /** Other tokens have to arrive at the gateway. */
+            JOIN,
+            /** The token waits for anything else, such as a message or a job. */
+            OTHER
+        }
+    }
+
     /**
      * A process or case instance that belongs to a timeline.
      *
@@ -47,6 +98,8 @@ public record Timeline(
      *     values of its variables that are named like a correlation parameter; null if none is known
      * @param caller id of the process instance whose call activity started it; null if there is none
      * @param activityNames the model's names of the activities that the timeline's entries and waits refer to, by id
+     * @param tenant empty if it has none
+     * @param positions where its tokens are; empty for a case, and once it has ended
      */
     public record Instance(
             String id,
@@ -57,7 +110,36 @@ public record Timeline(
             String name,
             @Nullable String correlationKey,
             @Nullable String caller,
-            Map<String, String> activityNames) {
+            Map<String, String> activityNames,
+            Status status,
+            String tenant,
+            List<Position> positions) {
+
+        /** Creates a running or ended instance without a tenant and positions. */
+        public Instance(
+                String id,
+                String definition,
+                @Nullable String businessKey,
+                @Nullable Instant started,
+                @Nullable Instant ended,
+                String name,
+                @Nullable String correlationKey,
+                @Nullable String caller,
+                Map<String, String> activityNames) {
+            this(
+                    id,
+                    definition,
+                    businessKey,
+                    started,
+                    ended,
+                    name,
+                    correlationKey,
+                    caller,
+                    activityNames,
+                    ended == null ? Status.RUNNING : Status.ENDED,
+                    "",
+                    List.of());
+        }
 
         /** Creates an instance that is named by its definition's id, and has no caller. */
         public Instance(

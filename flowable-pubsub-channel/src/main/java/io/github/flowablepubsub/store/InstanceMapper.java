@@ -118,26 +118,45 @@ public interface InstanceMapper {
     List<JobRow> jobs(
             Collection<String> groups, @Nullable Collection<String> instances, @Nullable String job, int limit);
 
+    /**
+     * A process or case instance.
+     *
+     * @param status the name of a {@code Timeline.Status}
+     */
     record InstanceRow(
             String id,
             String definition,
             @Nullable String businessKey,
             @Nullable Instant started,
-            @Nullable Instant ended) {}
+            @Nullable Instant ended,
+            String status,
+            String tenantId) {}
 
-    /** Tables that hold instances, with their definition and end columns. */
+    /** Tables that hold instances, with the SQL for their definition, end and status. */
     enum InstanceTable {
-        ACT_RU_EXECUTION("PROC_DEF_ID_", "null"),
-        ACT_HI_PROCINST("PROC_DEF_ID_", "END_TIME_"),
-        ACT_CMMN_RU_CASE_INST("CASE_DEF_ID_", "null"),
-        ACT_CMMN_HI_CASE_INST("CASE_DEF_ID_", "END_TIME_");
+        ACT_RU_EXECUTION("PROC_DEF_ID_", "null", "case SUSPENSION_STATE_ when 2 then 'SUSPENDED' else 'RUNNING' end"),
+        ACT_HI_PROCINST(
+                "PROC_DEF_ID_",
+                "END_TIME_",
+                """
+                case when END_TIME_ is null then 'RUNNING' when coalesce(DELETE_REASON_, '') = '' then 'ENDED'
+                    when DELETE_REASON_ like 'terminate end event%' or DELETE_REASON_ like 'ERROR_EVENT %' then 'TERMINATED'
+                    else 'CANCELLED' end"""),
+        ACT_CMMN_RU_CASE_INST(
+                "CASE_DEF_ID_", "null", "case STATE_ when 'suspended' then 'SUSPENDED' else 'RUNNING' end"),
+        ACT_CMMN_HI_CASE_INST(
+                "CASE_DEF_ID_",
+                "END_TIME_",
+                "case when END_TIME_ is null then 'RUNNING' when STATE_ = 'terminated' then 'TERMINATED' else 'ENDED' end");
 
         public final String definition;
         public final String end;
+        public final String status;
 
-        InstanceTable(String definition, String end) {
+        InstanceTable(String definition, String end, String status) {
             this.definition = definition;
             this.end = end;
+            this.status = status;
         }
     }
 
@@ -145,11 +164,16 @@ public interface InstanceMapper {
 
     List<String> subscribers(Collection<String> configurations, int limit);
 
+    record VariableMatch(String instance, String text) {}
+
     /**
      * Finds the instances in which one of these variables has this text. Scans the runtime variables, because the
      * engine has no index on their values.
      */
-    List<String> withVariable(Collection<String> names, String value, int limit);
+    List<VariableMatch> withVariable(Collection<String> names, String value, int limit);
+
+    /** Finds instances like {@link #withVariable}, among the 10,000 process instances that ended last. */
+    List<VariableMatch> endedWithVariable(Collection<String> names, String value, int limit);
 
     List<String> variableValues(Collection<String> instances, Collection<String> names);
 

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Read-only statements on what given instances have done, and where their tokens are. Each reads only the rows of these
- * instances, through an index. The parameter {@code cases} says whether the CMMN tables exist.
+ * Read-only statements on what instances have done, where their tokens are, and what has stopped them. Those for given
+ * instances read only their rows, through an index. The parameter {@code cases} says whether the CMMN tables exist.
  */
 @Internal
 public interface ProgressMapper {
@@ -42,8 +42,24 @@ public interface ProgressMapper {
     /** Returns an instance's latest runs of send tasks, newest first. */
     List<SendRun> sendRuns(ActivityTable table, String instance, int limit);
 
-    /** Returns the ids of the activities and sequence flows that an instance has begun, in the order of their first visit. */
-    List<String> visited(ActivityTable table, String instance);
+    /**
+     * The runs of one activity or sequence flow.
+     *
+     * @param interrupted the cancelled runs, except for the branches that an event-based gateway has dropped
+     */
+    record Visit(String activity, Long completed, Long interrupted) {}
+
+    /** Returns the activities and sequence flows that an instance has begun, in the order of their first visit. */
+    List<Visit> visits(ActivityTable table, String instance);
+
+    /**
+     * An activity that has tokens.
+     *
+     * @param due when its next timer fires; null if it has none
+     */
+    record PositionRow(String activity, @Nullable Instant due) {}
+
+    List<PositionRow> positions(String instance);
 
     record CallRow(String activity, String called) {}
 
@@ -71,12 +87,60 @@ public interface ProgressMapper {
             @Nullable String error,
             @Nullable String stackTraceId) {}
 
-    /** Returns the failed jobs of these instances, dead-lettered ones first. A null {@code job} selects all of them. */
-    List<FailedJobRow> failedJobs(Collection<String> instances, boolean cases, @Nullable String job, int limit);
+    /** Returns failed jobs by instance or id, dead-lettered ones first. A null argument does not restrict the result. */
+    List<FailedJobRow> failedJobs(
+            @Nullable Collection<String> instances, boolean cases, @Nullable String job, int limit);
 
     /** A job's stack trace, in UTF-8. */
     @SuppressWarnings("ArrayRecordComponent") // only carries the column
     record StackTrace(String id, byte @Nullable [] bytes) {}
 
     List<StackTrace> stackTraces(Collection<String> ids);
+
+    /**
+     * The failed jobs of one type at one activity of a process definition.
+     *
+     * @param root the definition of the instance at the top of the call chain
+     */
+    record JobPlace(
+            String id,
+            String definition,
+            @Nullable String root,
+            @Nullable String activity,
+            @Nullable String handler,
+            Long jobs,
+            Long deadLettered) {}
+
+    /** Counts the failed jobs of all process instances. */
+    List<JobPlace> failedJobPlaces();
+
+    /**
+     * A failed job at a {@link JobPlace}.
+     *
+     * @param stackTraceRevision changes when a further failure overwrites the stack trace
+     */
+    record PlacedJob(
+            String id,
+            String place,
+            String state,
+            Boolean suspended,
+            String instance,
+            @Nullable String businessKey,
+            @Nullable Instant due,
+            @Nullable String error,
+            @Nullable String stackTraceId,
+            @Nullable Integer stackTraceRevision) {}
+
+    /** Returns the failed jobs at these places: dead-lettered ones first, then oldest first. */
+    List<PlacedJob> failedJobsAt(Collection<String> places, int limit);
+
+    record SuspendedGroup(String id, String definition, @Nullable String root, Long instances) {}
+
+    /** Counts all suspended process instances. */
+    List<SuspendedGroup> suspendedGroups();
+
+    record SuspendedRow(String id, String definition, @Nullable String businessKey) {}
+
+    /** Returns the suspended process instances of these groups, oldest first. */
+    List<SuspendedRow> suspended(Collection<String> groups, int limit);
 }

@@ -21,7 +21,7 @@
     </select>
 
     <!-- The detail of other actions can begin with a name from a model. -->
-    <sql id="inBulk">(ACTION_ in ('RETRY', 'DISCARD') and coalesce(DETAIL_, '') like #{pattern})</sql>
+    <sql id="inBulk">(ACTION_ in ('RETRY', 'DISCARD', 'RETRY_JOBS') and coalesce(DETAIL_, '') like #{pattern})</sql>
 
     <select id="auditPageWithout" resultType="io.github.flowablepubsub.inbox.AuditEntry" flushCache="true">
         <include refid="entries"/> where ID_ &lt; #{before} and not <include refid="inBulk"/> order by ID_ desc limit #{limit}

@@ -154,7 +154,9 @@
     </select>
 
     <select id="instances" resultType="io.github.flowablepubsub.store.InstanceMapper$InstanceRow" flushCache="true">
-        select ID_, ${table.definition}, BUSINESS_KEY_, START_TIME_, ${table.end} ENDED_ from ${prefix}${table}
+        select ID_, ${table.definition}, BUSINESS_KEY_, START_TIME_, ${table.end} ENDED_, ${table.status} STATUS_,
+            coalesce(TENANT_ID_, '') TENANT_
+        from ${prefix}${table}
         where <choose><when test="byBusinessKey">BUSINESS_KEY_</when><otherwise>ID_</otherwise></choose>
             in <foreach collection="values" item="v" open="(" separator="," close=")">#{v}</foreach>
         <if test="table.name() == 'ACT_RU_EXECUTION'">and ID_ = PROC_INST_ID_</if>
@@ -167,10 +169,18 @@
             and coalesce(PROC_INST_ID_, SCOPE_ID_) is not null limit #{limit}
     </select>
 
-    <select id="withVariable" resultType="string" flushCache="true">
-        select coalesce(PROC_INST_ID_, SCOPE_ID_) from ${prefix}ACT_RU_VARIABLE
+    <select id="withVariable" resultType="io.github.flowablepubsub.store.InstanceMapper$VariableMatch" flushCache="true">
+        select coalesce(PROC_INST_ID_, SCOPE_ID_) INSTANCE_, TEXT_ from ${prefix}ACT_RU_VARIABLE
         where TEXT_ = #{value} and NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
             and coalesce(PROC_INST_ID_, SCOPE_ID_) is not null limit #{limit}
+    </select>
+
+    <select id="endedWithVariable" resultType="io.github.flowablepubsub.store.InstanceMapper$VariableMatch" flushCache="true">
+        select p.ID_, v.TEXT_
+        from (select ID_ from ${prefix}ACT_HI_PROCINST where END_TIME_ is not null order by END_TIME_ desc limit 10000) p
+        join ${prefix}ACT_HI_VARINST v on v.PROC_INST_ID_ = p.ID_
+        where v.TEXT_ = #{value} and v.NAME_ in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+        limit #{limit}
     </select>
 
     <select id="variableValues" resultType="string" flushCache="true">

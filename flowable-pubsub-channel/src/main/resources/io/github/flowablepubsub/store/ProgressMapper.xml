@@ -26,8 +26,18 @@
         <include refid="latestFirst"/>
     </select>
 
-    <select id="visited" resultType="string" flushCache="true">
-        select ACT_ID_ from ${prefix}${table} where PROC_INST_ID_ = #{instance}
+    <select id="positions" resultType="io.github.flowablepubsub.store.ProgressMapper$PositionRow" flushCache="true">
+        select e.ACT_ID_, min(coalesce(t.DUEDATE_, s.DUEDATE_)) DUE_ from ${prefix}ACT_RU_EXECUTION e
+        left join ${prefix}ACT_RU_TIMER_JOB t on t.EXECUTION_ID_ = e.ID_ and t.HANDLER_TYPE_ = 'trigger-timer'
+        left join ${prefix}ACT_RU_SUSPENDED_JOB s on s.EXECUTION_ID_ = e.ID_ and s.HANDLER_TYPE_ = 'trigger-timer'
+        where e.PROC_INST_ID_ = #{instance} and e.ACT_ID_ is not null and e.IS_MI_ROOT_ is not true and e.IS_EVENT_SCOPE_ is not true
+        group by e.ACT_ID_ order by min(e.START_TIME_), e.ACT_ID_
+    </select>
+
+    <select id="visits" resultType="io.github.flowablepubsub.store.ProgressMapper$Visit" flushCache="true">
+        select ACT_ID_, count(case when DELETE_REASON_ is null then END_TIME_ end) COMPLETED_,
+            count(nullif(DELETE_REASON_, 'event based gateway cancel')) INTERRUPTED_
+        from ${prefix}${table} where PROC_INST_ID_ = #{instance}
         group by ACT_ID_ order by min(START_TIME_), min(TRANSACTION_ORDER_)
     </select>
 
@@ -53,7 +63,7 @@
     </select>
 
     <sql id="jobTable">
-        select ID_, '${state}' STATE_, PROCESS_INSTANCE_ID_, SCOPE_ID_, ELEMENT_ID_, ELEMENT_NAME_, CREATE_TIME_, DUEDATE_,
+        select ID_, '${state}' STATE_, PROCESS_INSTANCE_ID_, SCOPE_ID_, HANDLER_TYPE_, ELEMENT_ID_, ELEMENT_NAME_, CREATE_TIME_, DUEDATE_,
             EXCEPTION_MSG_, EXCEPTION_STACK_ID_
         from ${prefix}${jobs} where <include refid="${owner}"/>
     </sql>
@@ -80,7 +90,10 @@
     </select>
 
     <sql id="ofInstances">
-        (PROCESS_INSTANCE_ID_ in <include refid="instances"/> <if test="cases">or SCOPE_ID_ in <include refid="instances"/></if>)
+        <if test="instances == null">PROCESS_INSTANCE_ID_ is not null</if>
+        <if test="instances != null">
+            (PROCESS_INSTANCE_ID_ in <include refid="instances"/> <if test="cases">or SCOPE_ID_ in <include refid="instances"/></if>)
+        </if>
         <if test="job != null">and ID_ = #{job}</if>
     </sql>
 
@@ -97,5 +110,51 @@
     <select id="stackTraces" resultType="io.github.flowablepubsub.store.ProgressMapper$StackTrace" flushCache="true">
         select ID_, BYTES_ from ${prefix}ACT_GE_BYTEARRAY
         where ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+
+    <!-- The instance "e" with the root "r" of its call chain. -->
+    <sql id="root">left join ${prefix}ACT_RU_EXECUTION r on r.ID_ = e.ROOT_PROC_INST_ID_</sql>
+
+    <sql id="ofProcesses">PROCESS_INSTANCE_ID_ is not null</sql>
+
+    <sql id="allFailedJobs">
+        <include refid="failedJobTables"><property name="owner" value="ofProcesses"/></include>
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_ <include refid="root"/>
+    </sql>
+
+    <sql id="jobPlace">
+        concat(e.PROC_DEF_ID_, '|', coalesce(r.PROC_DEF_ID_, ''), '|', coalesce(j.ELEMENT_ID_, ''), '|', coalesce(j.HANDLER_TYPE_, ''))
+    </sql>
+
+    <select id="failedJobPlaces" resultType="io.github.flowablepubsub.store.ProgressMapper$JobPlace" flushCache="true">
+        select <include refid="jobPlace"/> PLACE_, e.PROC_DEF_ID_, r.PROC_DEF_ID_ ROOT_, j.ELEMENT_ID_, j.HANDLER_TYPE_,
+            count(*) JOBS_, count(case when j.STATE_ = 'DEAD_LETTERED' then 1 end) DEAD_LETTERED_
+        from <include refid="allFailedJobs"/>
+        group by e.PROC_DEF_ID_, r.PROC_DEF_ID_, j.ELEMENT_ID_, j.HANDLER_TYPE_
+    </select>
+
+    <select id="failedJobsAt" resultType="io.github.flowablepubsub.store.ProgressMapper$PlacedJob" flushCache="true">
+        select j.ID_, <include refid="jobPlace"/> PLACE_, j.STATE_, coalesce(e.SUSPENSION_STATE_, 1) = 2 SUSPENDED_,
+            j.PROCESS_INSTANCE_ID_, e.BUSINESS_KEY_, j.DUEDATE_, j.EXCEPTION_MSG_, j.EXCEPTION_STACK_ID_, b.REV_
+        from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = j.EXCEPTION_STACK_ID_
+        where <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by j.STATE_, j.CREATE_TIME_, j.ID_ limit #{limit}
+    </select>
+
+    <sql id="suspended">
+        from ${prefix}ACT_RU_EXECUTION e <include refid="root"/> where e.SUSPENSION_STATE_ = 2 and e.PARENT_ID_ is null
+    </sql>
+
+    <sql id="suspendedGroup">concat(e.PROC_DEF_ID_, '|', coalesce(r.PROC_DEF_ID_, ''))</sql>
+
+    <select id="suspendedGroups" resultType="io.github.flowablepubsub.store.ProgressMapper$SuspendedGroup" flushCache="true">
+        select <include refid="suspendedGroup"/> GROUP_, e.PROC_DEF_ID_, r.PROC_DEF_ID_ ROOT_, count(*) INSTANCES_
+        <include refid="suspended"/> group by e.PROC_DEF_ID_, r.PROC_DEF_ID_
+    </select>
+
+    <select id="suspended" resultType="io.github.flowablepubsub.store.ProgressMapper$SuspendedRow" flushCache="true">
+        select e.ID_, e.PROC_DEF_ID_, e.BUSINESS_KEY_ <include refid="suspended"/>
+            and <include refid="suspendedGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by e.START_TIME_, e.ID_ limit #{limit}
     </select>
 </mapper>

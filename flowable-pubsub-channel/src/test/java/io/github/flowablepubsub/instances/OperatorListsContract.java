@@ -15,6 +15,7 @@ import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -187,6 +188,18 @@ interface OperatorListsContract {
         assertThat(keyOf(instance)).as("the subscription still has the old key").isEqualTo("unknown");
     }
 
+    @Test
+    default void aWaitWithANullKeyIsMarked() {
+        deployEvent("nulled", "{}");
+        lab().node.deployProcess(Models.chain("nulled", Models.catchEvent("wait", "nulled")));
+        String without = start("nulled", Collections.singletonMap("auftragId", null));
+        String with = start("nulled", "nulled-1");
+
+        assertThat(service().waiting(ofProcess("nulled"), null, 10).instances())
+                .extracting(WaitingInstance::instance, WaitingInstance::nullKey)
+                .containsExactlyInAnyOrder(tuple(without, true), tuple(with, false));
+    }
+
     /** Parses with the engine's Jackson generation, which differs between the Flowable lines. */
     private Object json(String text) {
         var engine = (ProcessEngineConfigurationImpl) lab().node.engine.getProcessEngineConfiguration();
@@ -204,30 +217,47 @@ interface OperatorListsContract {
     }
 
     @Test
-    default void instancesWithNearlyTheKeyOfAMessageAreSuggested() {
+    default void onlyAnotherSpellingOfAKeyWithoutAnInstanceIsSuggested() {
         deployEvent("near", "{}");
         deployEvent("near-other", "{}");
         lab().node.deployProcess(Models.chain("near", Models.catchEvent("wait", "near")));
         lab().node.deployProcess(Models.chain("near-other", Models.catchEvent("wait", "near-other")));
-        List.of("SO-1005", "SO-1015", "SO-2468", "SO-7777").forEach(key -> start("near", key));
+        List.of("SO-1005", "SO-1015", "SO-2468", "SO-7777", "Same-3", "SAME-3", "ab-42")
+                .forEach(key -> start("near", key));
         start("near-other", "SO-3579");
         // Without its variable, this instance can be found only by its hash, as an old one among thousands would be.
         lab().node.engine.getRuntimeService().removeVariable(start("near", "XY-9182"), "auftragId");
         Map.of(
-                        "SO-10O5", List.of("SO-1005"),
-                        "SO-1025", List.of("SO-1005", "SO-1015"),
-                        "SO-2648", List.of("SO-2468"),
-                        "so-7777", List.of("SO-7777"),
-                        "S07777", List.of("SO-7777"),
-                        "XY-918", List.of("XY-9182"),
-                        "SO-3578", List.<String>of(),
-                        "unrelated", List.<String>of())
-                .forEach((typed, meant) -> assertThat(
-                                service().similar(waitingMessage("near", Models.completion(typed, 1))))
-                        .as(typed)
-                        .extracting(WaitingInstance::correlationKey)
-                        .isEqualTo(meant));
+                        "SO-10O5",
+                        "SO-1005",
+                        "so-7777",
+                        "SO-7777",
+                        "S07777",
+                        "SO-7777",
+                        "OS-2468",
+                        "SO-2468",
+                        "XY-9l82",
+                        "XY-9182",
+                        " XY-9182  ",
+                        "XY-9182")
+                .forEach((typed, meant) ->
+                        assertThat(suggestedFor(typed)).as(typed).containsExactly(meant));
+        for (String typed :
+                List.of("SO-1025", "SO-2648", "XY-918", "SO-10-05", "PO-1005", "same-3", "so-3579", "unrelated")) {
+            assertThat(suggestedFor(typed)).as(typed).isEmpty();
+        }
+        lab().node.deployProcess(Models.chain("near-early", Models.userTask("approve")));
+        start("near-early", "AB-42");
+        assertThat(suggestedFor("AB-42")).as("its own order runs").isEmpty();
+        lab().node.engine.getRuntimeService().deleteProcessInstance(start("near-early", "Ab-42"), "cancelled");
+        assertThat(suggestedFor("Ab-42")).as("its own order has ended").isEmpty();
         assertThat(service().similar(-1)).isEmpty();
+    }
+
+    private List<String> suggestedFor(String key) {
+        return service().similar(waitingMessage("near", Models.completion(key, 1))).stream()
+                .map(WaitingInstance::correlationKey)
+                .toList();
     }
 
     @Test

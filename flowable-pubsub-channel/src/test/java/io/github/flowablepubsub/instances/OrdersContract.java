@@ -258,6 +258,44 @@ abstract class OrdersContract implements OperatorListsContract {
     }
 
     @Test
+    void anEditToAnotherOrderIsInBothTimelines() {
+        deploy("moved", "{}");
+        lab.node.deployProcess(Models.chain("moved-early", Models.userTask("approve")));
+        lab.startOrder("moved-early", "m-1125");
+        lab.startOrder("moved", "m-1025");
+        InboxMessage early = publish("moved", "m-1125", "WAITING");
+
+        assertThat(warning(early, "m-1025")).contains("from m-1125 to m-1025", "m-1125 has an instance of its own");
+        assertThat(warning(early, "m-1125")).isNull();
+        assertThat(warning(publish("moved", "m-1026", "WAITING"), "m-1025")).contains("one may still start");
+        assertThat(warning(publish("moved", "m-1O25", "WAITING"), "m-1025")).isNull();
+        inbox.editAndRetry(early.seen(), body("m-1025"), Map.of(), "erika", "typo");
+
+        assertThat(actions("m-1025")).containsExactly("EDIT erika typo");
+        assertThat(actions("m-1125")).containsExactly("CHANGE_KEY erika typo");
+    }
+
+    private String warning(InboxMessage message, String key) {
+        return inbox.preview(message.id(), body(key), Map.of()).orElseThrow().warning();
+    }
+
+    @Test
+    void aPrefixSearchSaysWhetherThereAreMoreKeys() {
+        deploy("many", "{}");
+        for (int i = 10; i <= 30; i++) {
+            lab.node
+                    .engine
+                    .getRuntimeService()
+                    .startProcessInstanceByKey("many", "many-" + i, Map.of("auftragId", "x"));
+        }
+
+        assertThat(inbox.search("many-"))
+                .matches(Timeline::moreSuggestions)
+                .matches(found -> found.suggestions().size() == 20);
+        assertThat(inbox.search("many-1").moreSuggestions()).isFalse();
+    }
+
+    @Test
     void parkingDeliveringAndDeletingAJobAreAudited() {
         deploy("audit", "{}");
         InboxMessage first = publish("audit", "a-1", "WAITING");

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -8,9 +9,11 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.operations.SuspendedInstances;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -21,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
+import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.migration.ActivityMigrationMapping;
@@ -42,6 +47,9 @@ abstract class TimelineContract {
     /** The orders for which the bean {@code billing} fails. */
     private final Set<String> unbillable = ConcurrentHashMap.newKeySet();
 
+    /** The root cause with which the bean {@code billing} fails for an order. */
+    private final Map<String, String> declined = new ConcurrentHashMap<>();
+
     Lab lab;
     PubSubInboxService inbox;
     private RuntimeService runtime;
@@ -57,6 +65,10 @@ abstract class TimelineContract {
         JavaDelegate billing = execution -> {
             if (unbillable.contains(execution.getVariable("auftragId", String.class))) {
                 throw new IllegalStateException("Billing is unavailable", new ArithmeticException());
+            }
+            String order = execution.getVariable("auftragId", String.class);
+            if (order != null && declined.containsKey(order)) {
+                throw new IllegalStateException("Wrapper", new IllegalArgumentException(declined.get(order)));
             }
         };
         lab = Lab.start(kind().createHostile(), Map.of("billing", billing));
@@ -303,6 +315,101 @@ abstract class TimelineContract {
     }
 
     @Test
+    void failedJobsOfProcessesThatUseAChannelAreGroupedByRootCause_andRetriedTogether() {
+        String charge =
+                """
+                <serviceTask id="charge" name="Charge it" flowable:async="true" flowable:delegateExpression="${billing}">
+                  <extensionElements><flowable:failedJobRetryTimeCycle>R1/PT1H</flowable:failedJobRetryTimeCycle></extensionElements>
+                </serviceTask>
+                """;
+        lab.node.deployProcess(Models.chain("charged", charge, Models.catchEvent("wait")));
+        lab.node.deployProcess(Models.chain("unrelated", charge));
+        lab.node.deployProcess(Models.chain("part", charge));
+        lab.node.deployProcess(Models.chain("whole", call("part", "part"), Models.catchEvent("wait")));
+        List.of("j-1", "j-2", "j-3", "j-5", "j-6").forEach(order -> declined.put(order, "No card for " + order));
+        declined.put("j-4", "The bank is closed");
+        List<String> orders = Stream.of("j-1", "j-2", "j-3", "j-4")
+                .map(order -> lab.startOrder("charged", order))
+                .toList();
+        failedJob(lab.startOrder("unrelated", "j-5"), FailedJob.State.DEAD_LETTERED);
+        lab.startOrder("whole", "j-6");
+        soon().until(() -> lab.node.pubsub.instanceStatus().failedJobs().equals(new FailedJobs.Counts(0, 5)));
+
+        List<FailedJobs.Group> groups = inbox.failedJobs(10).groups();
+        assertThat(groups)
+                .map(group -> group.process() + " " + group.counts().deadLettered() + " "
+                        + group.example().cause().replaceAll("j-\\d", "j"))
+                .containsExactlyInAnyOrder(
+                        "charged 3 No card for j", "charged 1 The bank is closed", "part 1 No card for j");
+        runtime.suspendProcessInstanceById(orders.get(2));
+        FailedJobs.Members members = inbox.failedJobsOf(groups.get(0).id(), 10);
+        assertThat(members.keys().values()).containsExactlyInAnyOrder("j-1", "j-2", "j-3");
+        assertThat(members.retryable()).hasSize(2);
+        assertThat(inbox.suspended(10).instances())
+                .contains(new SuspendedInstances.Instance(orders.get(2), "charged", "j-3"));
+
+        declined.remove("j-1");
+        declined.put("j-2", "The bank is closed");
+        FailedJobs.Retried first =
+                inbox.retryJobs(List.of("gone", members.retryable().get(0)), null, "erika", "fixed");
+        assertThat(List.of(first.done(), first.others())).containsExactly(1, 1);
+        assertThatThrownBy(() -> inbox.retryJobs(members.retryable(), first.operation(), "kermit", "fixed"))
+                .hasMessageContaining("no bulk operation");
+        inbox.retryJobs(members.retryable().subList(1, 2), first.operation(), "erika", "fixed");
+        assertThat(inbox.auditOperations(Long.MAX_VALUE, 1).get(0).entries()).isEqualTo(2);
+        assertThat(entries("j-1", Timeline.Action.class)).hasSize(1);
+        ManagementService jobs = lab.node.engine.getManagementService();
+        soon().untilAsserted(() -> {
+            // A retried job has the engine's number of attempts again.
+            jobs.createTimerJobQuery()
+                    .processInstanceId(orders.get(1))
+                    .list()
+                    .forEach(job -> inbox.retryJob(orders.get(1), job.getId(), "erika", null));
+            assertThat(inbox.failedJobs(1).groups())
+                    .as("a job that fails for another reason changes its group")
+                    .extracting(group -> group.example().cause(), FailedJobs.Group::counts)
+                    .containsExactly(tuple("The bank is closed", new FailedJobs.Counts(0, 2)));
+        });
+    }
+
+    @Test
+    void anInstanceHasItsTrueStatusAndPositions() {
+        lab.node.deployProcess(
+                Models.chain(
+                        "status",
+                        Models.userTask("approve"),
+                        "<intermediateCatchEvent id=\"rest\"><timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></intermediateCatchEvent>"));
+        String id = lab.startOrder("status", "st-1");
+        assertThat(instance(id).positions())
+                .containsExactly(new Timeline.Position("approve", null, Timeline.Position.Kind.USER_TASK, null));
+        var tasks = lab.node.engine.getTaskService();
+        tasks.complete(
+                tasks.createTaskQuery().processInstanceId(id).singleResult().getId());
+        assertThat(instance(id).status()).isEqualTo(Timeline.Status.RUNNING);
+
+        runtime.suspendProcessInstanceById(id);
+        assertThat(instance(id).status()).isEqualTo(Timeline.Status.SUSPENDED);
+        assertThat(instance(id).positions())
+                .singleElement()
+                .matches(position -> position.kind() == Timeline.Position.Kind.TIMER
+                        && position.due().isAfter(Instant.now()));
+
+        runtime.deleteProcessInstance(id, null);
+        assertThat(instance(id).status()).isEqualTo(Timeline.Status.CANCELLED);
+        assertThat(inbox.progress(id).orElseThrow().interrupted()).containsExactly("rest");
+
+        lab.node.deployProcess(Models.chain("status"));
+        assertThat(instance(lab.startOrder("status", "st-2")).status()).isEqualTo(Timeline.Status.ENDED);
+        lab.node.deployProcess(Models.chain("status")
+                .replace("<endEvent id=\"end\"/>", "<endEvent id='end'><terminateEventDefinition/></endEvent>"));
+        assertThat(instance(lab.startOrder("status", "st-3")).status()).isEqualTo(Timeline.Status.TERMINATED);
+    }
+
+    private Timeline.Instance instance(String id) {
+        return inbox.search(id).instances().get(0);
+    }
+
+    @Test
     void aPendingTimerIsNeitherATokenNorAJobToRetry() {
         lab.node.deployProcess(Models.process(
                 "timed",
@@ -334,7 +441,27 @@ abstract class TimelineContract {
                         () -> assertThat(inbox.progress(instance).orElseThrow().path())
                                 .containsExactlyInAnyOrder("start", "timeout", "end"));
         assertThat(inbox.progress(instance).orElseThrow().tokens()).isEmpty();
+        assertThat(inbox.progress(instance).orElseThrow().interrupted()).containsExactly("warten");
         assertThat(inbox.progress("\0😀")).isEmpty();
+    }
+
+    @Test
+    void onlyTheBranchThatAnEventBasedGatewayTookIsPartOfThePath() {
+        lab.node.deployProcess(Models.definitions(
+                "either",
+                "<startEvent id='s'/><eventBasedGateway id='g'/>" + Models.catchEvent("done") + Models.userTask("bill")
+                        + "<intermediateCatchEvent id='late'><timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></intermediateCatchEvent>"
+                        + "<sequenceFlow id='g-done' sourceRef='g' targetRef='done'/><sequenceFlow id='g-late' sourceRef='g' targetRef='late'/>"
+                        + Models.flow("s", "g") + Models.flow("done", "bill")));
+        String instance = lab.startOrder("either", "g-1");
+        assertThat(inbox.progress(instance).orElseThrow().flows()).isEmpty();
+
+        lab.inbox.messageInState(lab.publish("completions", Models.completion("g-1", 1)), "DONE");
+
+        Progress progress = inbox.progress(instance).orElseThrow();
+        assertThat(progress.flows()).containsExactly("g-done");
+        assertThat(progress.interrupted()).isEmpty();
+        assertThat(progress.path()).containsExactlyInAnyOrder("s", "g", "done");
     }
 
     @Test

@@ -89,7 +89,7 @@ class JobTextTest {
                 .anyMatch(line -> line.startsWith("  process instance") && line.endsWith("execution b since t"))
                 .anyMatch(line -> line.contains("Remove all but one"))
                 .anyMatch(line -> line.contains("move this job"))
-                .anyMatch(line -> line.endsWith("https://a/console#/4711"));
+                .anyMatch(line -> line.endsWith("https://a/console?at=/4711"));
         assertThat(Arrays.stream(Reason.values()).map(Reason::name).map(Reason::advice))
                 .doesNotContainNull();
         assertThat(Reason.advice("by hand")).contains("by hand");

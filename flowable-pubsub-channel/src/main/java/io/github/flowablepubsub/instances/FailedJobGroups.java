@@ -1,0 +1,169 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
+import io.github.flowablepubsub.store.ProgressMapper.PlacedJob;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.flowable.engine.repository.ProcessDefinition;
+import org.jspecify.annotations.Nullable;
+
+/** Counts and groups the failed jobs of the processes that use a Pub/Sub channel, within a transaction. */
+final class FailedJobGroups {
+
+    /** Matches the words that differ from one instance to the next, such as numbers and ids. */
+    private static final Pattern WORD_WITH_DIGIT = Pattern.compile("(?<![\\w-])[a-zA-Z_-]*+\\d[\\w-]*+");
+
+    private static final int ID_LENGTH = 16;
+
+    private final InboxSession session;
+    private final ChannelRegistry channels;
+    private final Definitions definitions = new Definitions();
+    private final Map<String, JobPlace> places = new HashMap<>();
+
+    /** What the jobs of a group have in common. */
+    private record Kind(
+            String process, String tenant, @Nullable String activity, @Nullable String exception, String cause) {
+
+        String id() {
+            String parts =
+                    String.join("\n", process, tenant, String.valueOf(activity), String.valueOf(exception), cause);
+            return Keys.sha256(parts.getBytes(StandardCharsets.UTF_8)).substring(0, ID_LENGTH);
+        }
+    }
+
+    private record Member(PlacedJob row, JobPlace place, RootCause cause) {
+
+        FailedJob.State state() {
+            return row.suspended() ? FailedJob.State.SUSPENDED : FailedJob.State.valueOf(row.state());
+        }
+    }
+
+    FailedJobGroups(InboxSession session, ChannelRegistry channels) {
+        this.session = session;
+        this.channels = channels;
+        List<JobPlace> all = session.progress().failedJobPlaces();
+        if (!all.isEmpty()) {
+            SendQuery sends = new SendQuery(session);
+            PubSubProcesses processes = new PubSubProcesses(channels, sends);
+            all.stream()
+                    .filter(place -> processes.include(place.definition(), place.root()) && !sends.lists(place))
+                    .forEach(place -> places.put(place.id(), place));
+        }
+    }
+
+    /** Counts the jobs without reading their stack traces. */
+    FailedJobs.Counts counts() {
+        long jobs = places.values().stream().mapToLong(JobPlace::jobs).sum();
+        long deadLettered =
+                places.values().stream().mapToLong(JobPlace::deadLettered).sum();
+        return new FailedJobs.Counts(jobs - deadLettered, deadLettered);
+    }
+
+    FailedJobs largest(RootCauseCache causes, int limit) {
+        Map<Kind, List<Member>> groups = groups(causes);
+        return new FailedJobs(
+                counts(),
+                groups.entrySet().stream()
+                        .sorted(Comparator.comparingInt(
+                                group -> -group.getValue().size()))
+                        .limit(limit)
+                        .map(group -> describe(group.getKey(), group.getValue()))
+                        .toList(),
+                groups.size(),
+                counts().total() <= FailedJobs.MAX_GROUPED);
+    }
+
+    FailedJobs.Members members(RootCauseCache causes, String group, int limit) {
+        List<Member> all = groups(causes).entrySet().stream()
+                .filter(each -> each.getKey().id().equals(group))
+                .flatMap(each -> each.getValue().stream())
+                .toList();
+        List<Member> listed = all.subList(0, Math.min(limit, all.size()));
+        Map<String, String> keys = new CorrelationLookup(session.instances(), channels)
+                .keysByInstance(listed.stream()
+                        .map(member -> member.row().instance())
+                        .distinct()
+                        .toList());
+        for (Member member : listed) {
+            String businessKey = member.row().businessKey();
+            if (businessKey != null) {
+                keys.put(member.row().instance(), businessKey);
+            }
+        }
+        return new FailedJobs.Members(
+                listed.stream().map(this::describe).toList(),
+                keys,
+                all.stream()
+                        .filter(member -> member.state() == FailedJob.State.DEAD_LETTERED
+                                || member.state() == FailedJob.State.FAILING)
+                        .map(member -> member.row().id())
+                        .toList());
+    }
+
+    private Map<Kind, List<Member>> groups(RootCauseCache cache) {
+        List<PlacedJob> jobs =
+                places.isEmpty() ? List.of() : session.progress().failedJobsAt(places.keySet(), FailedJobs.MAX_GROUPED);
+        Map<String, RootCause> causes = cache.of(session.progress(), jobs);
+        Map<String, ProcessDefinition> processes = new HashMap<>();
+        Map<Kind, List<Member>> groups = new LinkedHashMap<>();
+        for (PlacedJob job : jobs) {
+            JobPlace place = Objects.requireNonNull(places.get(job.place()));
+            RootCause cause = Objects.requireNonNull(causes.get(job.id()));
+            ProcessDefinition process =
+                    processes.computeIfAbsent(place.definition(), ProcessDefinitionUtil::getProcessDefinition);
+            Kind kind = new Kind(
+                    process.getKey(),
+                    Strings.nullToEmpty(process.getTenantId()),
+                    place.activity(),
+                    cause.exception(),
+                    WORD_WITH_DIGIT
+                            .matcher(Strings.nullToEmpty(cause.message()))
+                            .replaceAll("#"));
+            groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, cause));
+        }
+        return groups;
+    }
+
+    private FailedJobs.Group describe(Kind kind, List<Member> members) {
+        Member first = members.get(0);
+        String name = ProcessDefinitionUtil.getProcessDefinition(first.place().definition())
+                .getName();
+        long deadLettered = members.stream()
+                .filter(member -> FailedJob.State.valueOf(member.row().state()) == FailedJob.State.DEAD_LETTERED)
+                .count();
+        return new FailedJobs.Group(
+                kind.id(),
+                Strings.isNullOrEmpty(name) ? kind.process() : name,
+                kind.tenant(),
+                describe(first),
+                new FailedJobs.Counts(members.size() - deadLettered, deadLettered));
+    }
+
+    private FailedJob describe(Member member) {
+        return new FailedJob(
+                member.row().id(),
+                member.state(),
+                member.row().instance(),
+                member.place().activity(),
+                definitions.activityName(
+                        member.place().definition(), member.place().activity()),
+                member.state() == FailedJob.State.FAILING ? member.row().due() : null,
+                member.cause().exception(),
+                member.row().error(),
+                member.cause().message());
+    }
+}

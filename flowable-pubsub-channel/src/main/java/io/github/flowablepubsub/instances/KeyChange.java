@@ -1,0 +1,26 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.InboxSession;
+import org.jspecify.annotations.Nullable;
+
+/** Judges an edit that gives a message another correlation key. */
+final class KeyChange {
+
+    private KeyChange() {}
+
+    /** Returns a warning if the edit may take the message to another order; null if it only corrects a spelling. */
+    static @Nullable String warning(InboxSession session, ChannelRegistry channels, String from, String to) {
+        if (from.equals(to)) {
+            return null;
+        }
+        String change = "This edit takes the message from " + Keys.readable(from) + " to " + Keys.readable(to) + ". ";
+        if (new TimelineSearch(session, channels).hasInstance(from)) {
+            return change + Keys.readable(from) + " has an instance of its own, which will not receive it.";
+        }
+        return Spellings.areAlike(Keys.original(from), Keys.original(to))
+                ? null
+                : change + "No instance of " + Keys.readable(from) + " was found, but one may still start.";
+    }
+}

@@ -1,0 +1,45 @@
+package io.github.flowablepubsub.instances;
+
+import io.github.flowablepubsub.store.ProgressMapper;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the root causes of failed jobs, so that the overview reads each stack trace once. Thread safe. */
+final class RootCauseCache {
+
+    private record Trace(@Nullable String id, @Nullable Integer revision) {
+
+        static Trace of(ProgressMapper.PlacedJob job) {
+            return new Trace(job.stackTraceId(), job.stackTraceRevision());
+        }
+    }
+
+    /** The causes of the last call's jobs. */
+    private volatile Map<Trace, RootCause> known = Map.of();
+
+    /** Returns the cause of each job by its id, and forgets those of other jobs. */
+    Map<String, RootCause> of(ProgressMapper mapper, List<ProgressMapper.PlacedJob> jobs) {
+        Map<Trace, RootCause> before = known;
+        Map<String, RootCause> fresh = RootCause.read(
+                mapper,
+                jobs.stream()
+                        .filter(job -> !before.containsKey(Trace.of(job)))
+                        .map(ProgressMapper.PlacedJob::stackTraceId)
+                        .filter(Objects::nonNull)
+                        .toList());
+        Map<Trace, RootCause> now = new HashMap<>();
+        Map<String, RootCause> causes = new HashMap<>();
+        for (ProgressMapper.PlacedJob job : jobs) {
+            RootCause cause = before.getOrDefault(Trace.of(job), fresh.get(job.stackTraceId()));
+            if (cause != null) {
+                now.put(Trace.of(job), cause);
+            }
+            causes.put(job.id(), cause == null ? new RootCause(null, job.error()) : cause);
+        }
+        known = now;
+        return causes;
+    }
+}

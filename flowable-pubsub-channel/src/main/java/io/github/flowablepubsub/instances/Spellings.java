@@ -1,0 +1,53 @@
+package io.github.flowablepubsub.instances;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether two keys are spellings of one key. Keys with different numbers never are: among sequential numbers,
+ * each has neighbours that belong to other orders.
+ */
+final class Spellings {
+
+    private static final Pattern SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}]+");
+
+    /** Matches a separator that does not part two numbers. */
+    private static final Pattern OPTIONAL_SEPARATOR = Pattern.compile("(?<!\\d)-|-(?!\\d)");
+
+    private Spellings() {}
+
+    /** Returns whether the keys differ only in case, separators, look-alike characters, or by two swapped letters. */
+    static boolean areAlike(String one, String other) {
+        String first = withDashes(one);
+        String second = withDashes(other);
+        return asRead(first).equals(asRead(second))
+                || asRead(compact(first)).equals(asRead(compact(second)))
+                || withSwappedLetters(first).anyMatch(second::equals);
+    }
+
+    private static String withDashes(String key) {
+        return SEPARATOR.matcher(key.strip().toLowerCase(Locale.ROOT)).replaceAll("-");
+    }
+
+    private static String compact(String key) {
+        return OPTIONAL_SEPARATOR.matcher(key).replaceAll("");
+    }
+
+    /** Replaces the letters that are mistaken for digits. */
+    private static String asRead(String key) {
+        return key.replace('o', '0').replace('i', '1').replace('l', '1');
+    }
+
+    private static Stream<String> withSwappedLetters(String key) {
+        return IntStream.range(1, key.length())
+                .filter(i -> Character.isLetter(key.charAt(i - 1)) && Character.isLetter(key.charAt(i)))
+                .mapToObj(i -> swapped(key, i));
+    }
+
+    /** Returns the key with the character at an index and the one before it swapped. */
+    static String swapped(String key, int index) {
+        return key.substring(0, index - 1) + key.charAt(index) + key.charAt(index - 1) + key.substring(index + 1);
+    }
+}

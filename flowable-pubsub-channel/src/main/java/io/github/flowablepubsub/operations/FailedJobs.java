@@ -1,0 +1,66 @@
+package io.github.flowablepubsub.operations;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The failed jobs of the processes that use a Pub/Sub channel, grouped by process, activity and root cause. Failed sends
+ * are left out; see {@link Sends}.
+ *
+ * @param counts the counts of all such jobs
+ * @param groups the largest groups up to the query's limit, largest first
+ * @param groupCount the number of groups, including those that are not listed
+ * @param complete false if there are more than {@value #MAX_GROUPED} jobs, so that the groups count only some of them
+ */
+public record FailedJobs(Counts counts, List<Group> groups, int groupCount, boolean complete) {
+
+    /** The most jobs that are grouped, dead-lettered and old ones first. */
+    public static final int MAX_GROUPED = 20_000;
+
+    /**
+     * The numbers of failed jobs.
+     *
+     * @param failing jobs that have retries left
+     * @param deadLettered jobs that are out of retries
+     */
+    public record Counts(long failing, long deadLettered) {
+
+        /** The counts of no jobs. */
+        public static final Counts NONE = new Counts(0, 0);
+
+        /** Returns the number of failing and dead-lettered jobs. */
+        public long total() {
+            return failing + deadLettered;
+        }
+    }
+
+    /**
+     * The jobs that have failed at one activity for the same root cause, over all versions of a process. Causes count as
+     * the same if they differ only in words with digits, such as order numbers.
+     *
+     * @param id identifies the group on every node, for as long as it has jobs
+     * @param process name of the process, or its key if it has none
+     * @param tenant empty if the process has none
+     * @param example the group's first job
+     */
+    public record Group(String id, String process, String tenant, FailedJob example, Counts counts) {}
+
+    /**
+     * The jobs of one group.
+     *
+     * @param jobs its first jobs up to the query's limit: dead-lettered ones first, then oldest first
+     * @param keys the business key or correlation key of their instances by instance id, where one is known
+     * @param retryable ids of all of the group's jobs that can be retried now
+     */
+    public record Members(List<FailedJob> jobs, Map<String, String> keys, List<String> retryable) {}
+
+    /**
+     * The result of a bulk retry.
+     *
+     * @param done the number of jobs that were made executable
+     * @param others the number of jobs that were skipped, because they were no longer failed, or were suspended
+     * @param operation identifies the operation in the audit trail; null until a job has been retried
+     */
+    public record Retried(int done, int others, @Nullable Long operation) {}
+}
