@@ -154,6 +154,14 @@ groups:
         annotations:
           summary: "A send to channel {{ $labels.channel }} has been pending for {{ $value | humanizeDuration }}. Check the async executor, and look for suspended instances"
 
+      - alert: FlowablePubSubJobDeadLettered
+        expr: max by (namespace, job) (flowable_pubsub_jobs_failed{state="DEAD_LETTERED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} jobs of processes that use Pub/Sub are dead-lettered, so their instances stand still. Fix the cause that the console shows, then retry them"
+
       - alert: FlowablePubSubChannelPaused
         expr: max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0
         for: 1h

@@ -13,10 +13,11 @@ type ChannelKey = { channel: string; channelTenant?: string };
 type Channel = ChannelKey & {
   state: string; up?: boolean; why?: string; subscription?: string; since?: string; lastMessage?: string; stored?: number; findings?: string[];
 };
+type Pause = ChannelKey & { scope: string; since: string; actor: string; why?: string };
 type Channels = {
   relay: boolean;
   channels: Channel[];
-  pauses: (ChannelKey & { scope: string; since: string; actor: string; why?: string })[];
+  pauses: Pause[];
   stuckDeliveries: { row: number; correlationKey?: string; activity?: string; seconds: number }[];
 };
 
@@ -30,7 +31,7 @@ type Message = ChannelKey & {
 type MessagePage = { messages: Message[]; next?: number };
 type Count = { event?: string; state: string; reason?: string; messages: number };
 type InboxSelection = { ids: number[]; counts: Count[]; complete: boolean };
-type BulkResult = { done: number; others: number; examples: { id: number }[]; operation?: number };
+type BulkResult = { done: number; others: number; examples?: { id: number }[]; operation?: number };
 type LastError = { summary: string; details?: string; detailsHidden: boolean };
 type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
 type Receiver = { instance?: string; businessKey?: string; activity?: string; activityName?: string; since?: string };
@@ -41,10 +42,11 @@ type MessageDetails = Message & MessageContent & {
   original?: MessageContent;
   lastError?: LastError;
 };
-type Preview = { problem?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
+type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
 
 type Wait = Receiver & {
   instance: string; correlationKey?: string; activityName?: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean;
+  channel: string; nullKey: boolean;
 };
 type WaitGroup = { process: string; processName?: string; activity: string; activityName?: string; event: string; waits: number; overdue: number };
 type Waits = { instances: Wait[]; instanceCount: number; overdueCount: number; groups: WaitGroup[]; next?: string };
@@ -58,14 +60,21 @@ type AuditOperation = { first: AuditEntry; entries: number; channels: string[] }
 type AuditEntry = ChannelKey & {
   id: number; at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
 };
+type Position = { activity: string; name?: string; kind: "USER_TASK" | "TIMER" | "CALL" | "JOIN" | "OTHER"; due?: string };
 type Instance = {
   id: string; name: string; businessKey?: string; correlationKey?: string; caller?: string; started?: string; ended?: string;
-  activityNames: Record<string, string>;
+  activityNames: Record<string, string>; status: "RUNNING" | "SUSPENDED" | "ENDED" | "TERMINATED" | "CANCELLED"; tenant: string; positions: Position[];
 };
+type Similar = { instances: Wait[]; own: Instance[]; key?: string };
+type Suspended = { count: number; instances: { id: string; process: string; key?: string }[] };
 type FailedJob = {
   job: string; state: "DEAD_LETTERED" | "FAILING" | "RETRYING" | "SUSPENDED"; instance: string; activity?: string; activityName?: string;
-  nextAttempt?: string; exception?: string; error?: string;
+  nextAttempt?: string; exception?: string; error?: string; cause?: string;
 };
+type JobCounts = { failing: number; deadLettered: number };
+type JobGroup = { id: string; process: string; tenant: string; example: FailedJob; counts: JobCounts };
+type FailedJobs = { counts: JobCounts; groups: JobGroup[]; groupCount: number; complete: boolean };
+type JobMembers = { jobs: FailedJob[]; keys: Record<string, string>; retryable: string[] };
 type Entry = { at: string } & (
   | { kind: "STARTED" | "ENDED"; instance: string }
   | { kind: "RECEIVED"; row: number; channel: string; event?: string; state: string; reason?: string }
@@ -76,9 +85,11 @@ type Entry = { at: string } & (
 );
 type Timeline = {
   entries: Entry[]; instances: Instance[]; waiting: Wait[]; unsent: Send[]; failedJobs: FailedJob[]; suggestions: string[]; complete: boolean;
+  moreSuggestions: boolean;
 };
 type Order = {
   key?: string;
+  instance(id: string): Instance | undefined;
   keyOf(instance: string): string | undefined;
   callerOf(instance: string): Instance | undefined;
   link(instance: string): Content;
@@ -87,7 +98,7 @@ type Order = {
 
 type Token = { activity: string; shape?: string; state: "WAITING" | "OVERDUE" | "FAILED"; count: number };
 type Progress = {
-  bpmn?: string; names: Record<string, string>; path: string[]; flows: string[]; tokens: Token[];
+  bpmn?: string; names: Record<string, string>; path: string[]; flows: string[]; interrupted: string[]; tokens: Token[];
   calls: { activity: string; instance: string; process: string }[];
 };
 

@@ -49,3 +49,16 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{channel="backlog"}', value: 1 }
+
+  - name: a dead-lettered job alerts once for all nodes, and a failing one does not
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_jobs_failed{job="stuck", instance="a", state="DEAD_LETTERED"}', values: "5x10" }
+      - { series: 'flowable_pubsub_jobs_failed{job="stuck", instance="b", state="DEAD_LETTERED"}', values: "5x10" }
+      - { series: 'flowable_pubsub_jobs_failed{job="retrying", instance="a", state="FAILING"}', values: "5x10" }
+      - { series: 'flowable_pubsub_jobs_failed{job="retrying", instance="a", state="DEAD_LETTERED"}', values: "0x10" }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobDeadLettered", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{job="stuck"}', value: 1 }

@@ -2,15 +2,19 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.Sends;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
-/** Gauges for overdue instances, unsent events and paused channels, read from this node's cached state. */
+/** Gauges for overdue instances, unsent events, failed jobs and paused channels, read from this node's cached state. */
 final class InstanceGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;
@@ -32,6 +36,17 @@ final class InstanceGauges {
                 .register(registry);
         this.paused = MultiGauge.builder("flowable.pubsub.channel.paused")
                 .description("1 while an operator has paused the channel")
+                .register(registry);
+        failedJobs(registry, FailedJob.State.FAILING, FailedJobs.Counts::failing);
+        failedJobs(registry, FailedJob.State.DEAD_LETTERED, FailedJobs.Counts::deadLettered);
+    }
+
+    private void failedJobs(MeterRegistry registry, FailedJob.State state, ToLongFunction<FailedJobs.Counts> count) {
+        Gauge.builder(
+                        "flowable.pubsub.jobs.failed",
+                        () -> count.applyAsLong(runtime.instanceStatus().failedJobs()))
+                .description("failed jobs of the processes that use a Pub/Sub channel, without sends")
+                .tag("state", state.name())
                 .register(registry);
     }
 

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.TableState;
@@ -70,6 +71,7 @@ final class PubSubHealth {
         details.put(
                 "outboundChannels",
                 instances.outbound().stream().map(Responses::fields).toList());
+        details.put("failedJobs", Responses.fields(instances.failedJobs()));
         orderWarnings(instances).forEach(warning -> warnings.put(warning, UP));
         List<ModelFinding> findings = runtime.inbox().modelFindings();
         if (!findings.isEmpty()) {
@@ -166,8 +168,8 @@ final class PubSubHealth {
     }
 
     /**
-     * Returns the warnings about overdue instances, failed sends and pauses. A restart fixes none of them, so they do
-     * not affect the status.
+     * Returns the warnings about overdue instances, failed sends and jobs, and pauses. A restart fixes none of them, so
+     * they do not affect the status.
      */
     private List<String> orderWarnings(InstanceStatus instances) {
         List<String> warnings = new ArrayList<>();
@@ -182,6 +184,11 @@ final class PubSubHealth {
                 warnings.add("outbound channel " + sends.channel() + " has " + sends.failing() + " failing and "
                         + sends.deadLettered() + " dead-lettered sends; the console has the errors and a retry");
             }
+        }
+        FailedJobs.Counts jobs = instances.failedJobs();
+        if (jobs.total() > 0) {
+            warnings.add("processes have " + jobs.failing() + " failing and " + jobs.deadLettered()
+                    + " dead-lettered jobs; the console has the causes and a retry");
         }
         for (ChannelPause pause : runtime.pausedChannels()) {
             warnings.add("channel " + pause.channelId() + " is paused (" + pause.scope() + ") since " + pause.since());

@@ -36,10 +36,22 @@ public record InboxAccess(List<String> readRoles, List<String> writeRoles) {
         return roles.stream().anyMatch(login::isUserInRole);
     }
 
-    static WebEndpointResponse<Object> needs(String property) {
+    WebEndpointResponse<Object> needsReadRole() {
+        return needs("read-roles");
+    }
+
+    WebEndpointResponse<Object> needsWriteRole() {
+        return writeRoles.isEmpty()
+                ? Responses.problem(
+                        Responses.FORBIDDEN,
+                        "Nobody may do this, because flowable.pubsub.admin.write-roles lists no role. Set that property, and log in with such a role")
+                : needs("write-roles");
+    }
+
+    private static WebEndpointResponse<Object> needs(String property) {
         return Responses.problem(
                 Responses.FORBIDDEN,
-                "This needs a role that flowable.pubsub.admin." + property
-                        + " lists. Set that property, and log in with such a role");
+                "You have no role that allows this. Ask your administrator for one of those in flowable.pubsub.admin."
+                        + property);
     }
 }

@@ -20,8 +20,11 @@ final class InboxConsole {
     /** The diagram library, which the build unpacks from its WebJar. */
     private static final String LIBRARY = "bpmn-visualization/bpmn-visualization.min.js";
 
-    /** Turns the library into a module. The page's security policy allows an import, but no added script element. */
-    private static final String LIBRARY_EXPORT = "\nexport default bpmnvisu;\n";
+    /**
+     * Turns the library into a module. The page's security policy allows an import, but no added script element. It
+     * also forbids the DOMParser, which the library tries out on loading unless the module hides it.
+     */
+    private static final String LIBRARY_EXPORT = "\nvar DOMParser;\nexport default bpmnvisu;\n";
 
     private InboxConsole() {}
 
@@ -42,6 +45,11 @@ final class InboxConsole {
     /** Returns whether a request's path names the page that a browser opens. */
     static boolean isPage(@Nullable Object name) {
         return "console".equals(name);
+    }
+
+    /** Returns a page that leads from {@code console/} to the console. An Actuator operation can't set a header. */
+    static WebEndpointResponse<Object> redirect() {
+        return Objects.requireNonNull(read("redirect.html", "text/html", ""));
     }
 
     /** Returns the page for a user who may not see the console. It needs no other file, as those are refused too. */

@@ -143,17 +143,17 @@ public class InboxEndpoint {
             case "groups" -> Responses.ok(InboxViews.groups(service.groups()));
             case "day" -> Responses.ok(new InboxViews.Day(service.lastDay()));
             case "channels" -> Responses.ok(channels.list(SessionResource.user(login)));
-            case "findings" -> Responses.ok(new InboxViews.Findings(service.modelFindings()));
+            case "findings" -> Responses.ok(new InboxViews.Findings(service.modelFindings(), service.modelHints()));
             case "session" -> Responses.ok(session.of(login));
             default -> messages.details(InboxParameters.id(what));
         };
     }
 
     /**
-     * Returns a timeline, counts or ids of messages, waiting instances, a diagram, unsent events or the audit trail. The
-     * parameters from {@code state} on are the filters of messages and of waiting instances.
+     * Returns a timeline, counts or ids of messages, waiting or suspended instances, a diagram, failed jobs, unsent
+     * events or the audit trail. The parameters from {@code state} on are the filters of messages and of waiting instances.
      *
-     * @param q the search text, or the id of the row or instance
+     * @param q the search text, or the id of the row, instance or group of jobs
      * @param before {@code next} of the audit trail's previous page
      * @param after {@code next} of the previous page of waiting instances
      * @param operation limits the audit trail to one bulk operation
@@ -194,6 +194,9 @@ public class InboxEndpoint {
                     case "instances/waiting", "instances/overdue" -> service.waiting(waitFilter, after, most);
                     case "instances/diagram" -> orders.diagram(given(q));
                     case "instances/progress" -> orders.progress(given(q));
+                    case "instances/suspended" -> service.suspended(most);
+                    case "jobs/failed" -> orders.failedJobs(most);
+                    case "jobs/group" -> orders.failedJobsOf(given(q), most);
                     case "sends/unsent" -> service.sends(most);
                     case "audit/entries" -> audit.entries(operation, before, most);
                     case "audit/operations" -> audit.operations(before, most);
@@ -210,19 +213,33 @@ public class InboxEndpoint {
                                         "instances/overdue",
                                         "instances/diagram",
                                         "instances/progress",
+                                        "instances/suspended",
+                                        "jobs/failed",
+                                        "jobs/group",
                                         "sends/unsent",
                                         "audit/entries",
                                         "audit/operations"));
                 });
     }
 
+    /** Answers the paths that no other operation has, of which only the console's with a trailing slash exists. */
+    @ReadOperation
+    public WebEndpointResponse<Object> readOther(@Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
+        return path.length == 1 && InboxConsole.isPage(path[0])
+                ? InboxConsole.redirect()
+                : Responses.problem(WebEndpointResponse.STATUS_NOT_FOUND, "There is no such route");
+    }
+
     /**
-     * Edits a message, pauses or resumes a channel, or retries a send or a job.
+     * Edits a message, pauses or resumes a channel, or retries a send or jobs.
      *
-     * @param key the id of the row, the key of the channel, or the id of the job
+     * @param key the id of the row, the key of the channel, or the id of the job; {@code selected} for the jobs in
+     *     {@code ids}
      * @param attributes a JSON object, as a string
      * @param nextAttempt of the message as it was seen; every retry and edit changes it
      * @param instance id of the instance to which the job belongs
+     * @param ids job ids, separated by commas
+     * @param operation of the previous response, to continue its line of the audit trail with further ids
      */
     @WriteOperation
     public WebEndpointResponse<Object> changeItem(
@@ -238,9 +255,11 @@ public class InboxEndpoint {
             @Nullable Boolean payloadIsBase64,
             @Nullable String attributes,
             @Nullable String nextAttempt,
-            @Nullable String instance) {
+            @Nullable String instance,
+            @Nullable String ids,
+            @Nullable Long operation) {
         if (!resource.equals("sends") && !access.hasWriteRole(login)) {
-            return InboxAccess.needs("write-roles");
+            return access.needsWriteRole();
         }
         String who = actor(login, actor);
         var edit = new MessageResource.Edit(payload, Boolean.TRUE.equals(payloadIsBase64), attributes);
@@ -257,7 +276,10 @@ public class InboxEndpoint {
             case "channels/*/pause" -> channels.pause(new ChannelId(key, given(channelTenant)), scope, who, given(why));
             case "channels/*/resume" -> channels.resume(new ChannelId(key, given(channelTenant)), who, why);
             case "sends/*/retry" -> orders.retrySend(key, who, why);
-            case "jobs/*/retry" -> orders.retryJob(given(instance), key, who, why);
+            case "jobs/*/retry" ->
+                key.equals("selected")
+                        ? Responses.ok(service.retryJobs(InboxParameters.jobIds(given(ids)), operation, who, why))
+                        : orders.retryJob(given(instance), key, who, why);
             default ->
                 throw InboxParameters.unknown(
                         route,

@@ -96,6 +96,14 @@ record InboxParameters(boolean showPayload) {
         return ids;
     }
 
+    static List<String> jobIds(String text) {
+        List<String> ids = Arrays.stream(text.split(",", -1)).map(String::strip).toList();
+        if (ids.contains("") || ids.size() > MAX_MANY) {
+            throw new IllegalArgumentException("ids must be 1 to " + MAX_MANY + " job ids, separated by commas");
+        }
+        return ids;
+    }
+
     /** Returns the version of the row that the client saw, taking any value that it left out from the current row. */
     static Seen seen(
             InboxMessage now, @Nullable String state, @Nullable Integer attempts, @Nullable String nextAttempt) {

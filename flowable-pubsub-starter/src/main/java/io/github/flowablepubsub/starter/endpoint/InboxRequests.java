@@ -27,6 +27,9 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
     /** A parameter to ignore: Spring Security appends it to the URL after a form login. */
     private static final String AFTER_LOGIN = "continue";
 
+    /** The page's own parameter: the view to show. A form login keeps a URL's query, but drops its fragment. */
+    private static final String VIEW = "at";
+
     /** Returns whether nobody is logged in. WebFlux represents an anonymous user by a principal too. */
     private static boolean isNobody(@Nullable Principal principal) {
         return principal == null || principal.getClass().getSimpleName().startsWith("Anonymous");
@@ -64,14 +67,16 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
                 return isPage ? InboxConsole.forbidden(why + ".") : Responses.problem(Responses.FORBIDDEN, why);
             }
             if (!access.mayRead(login)) {
-                return isPage ? InboxConsole.forbidden(withoutRole(login)) : InboxAccess.needs("read-roles");
+                return isPage ? InboxConsole.forbidden(withoutRole(login)) : access.needsReadRole();
             }
             if (type != OperationType.READ && !access.mayWrite(login)) {
-                return InboxAccess.needs("write-roles");
+                return access.needsWriteRole();
             }
             try {
                 for (String name : context.getArguments().keySet()) {
-                    if (!known.contains(name) && !name.equals(AFTER_LOGIN)) {
+                    if (!known.contains(name)
+                            && !name.equals(AFTER_LOGIN)
+                            && !(name.equals(VIEW) && type == OperationType.READ)) {
                         throw InboxParameters.unknown("parameter " + name, known);
                     }
                 }

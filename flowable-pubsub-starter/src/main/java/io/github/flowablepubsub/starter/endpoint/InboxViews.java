@@ -63,7 +63,7 @@ record InboxViews(boolean showPayload) {
             long newest,
             @Nullable String advice) {}
 
-    record Findings(List<ModelFinding> findings) {}
+    record Findings(List<ModelFinding> findings, List<ModelFinding> hints) {}
 
     record Day(List<InboxGroups.Hour> hours) {}
 

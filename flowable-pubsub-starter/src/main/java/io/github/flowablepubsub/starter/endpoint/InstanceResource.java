@@ -2,6 +2,7 @@ package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Serves the endpoint's timelines, diagrams, and retries of sends and jobs.
+ * Serves the endpoint's timelines, diagrams, failed jobs, and retries of sends and jobs.
  *
  * @param showPayload whether errors that may quote bodies are shown
  */
@@ -29,9 +30,6 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
 
     /** Returns what may be shown of a timeline. A step's error may quote a body, whether or not the step runs in a job. */
     Timeline shown(Timeline timeline) {
-        if (showPayload) {
-            return timeline;
-        }
         return new Timeline(
                 timeline.entries(),
                 timeline.instances(),
@@ -39,13 +37,33 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 timeline.unsent(),
                 timeline.suggestions(),
                 timeline.complete(),
-                timeline.failedJobs().stream()
-                        .map(InstanceResource::withoutPayload)
-                        .toList());
+                timeline.failedJobs().stream().map(this::shown).toList(),
+                timeline.moreSuggestions());
     }
 
-    private static FailedJob withoutPayload(FailedJob job) {
-        String error = job.error() == null
+    FailedJobs failedJobs(int limit) {
+        FailedJobs jobs = service.failedJobs(limit);
+        return new FailedJobs(
+                jobs.counts(),
+                jobs.groups().stream()
+                        .map(group -> new FailedJobs.Group(
+                                group.id(), group.process(), group.tenant(), shown(group.example()), group.counts()))
+                        .toList(),
+                jobs.groupCount(),
+                jobs.complete());
+    }
+
+    FailedJobs.Members failedJobsOf(String group, int limit) {
+        FailedJobs.Members members = service.failedJobsOf(group, limit);
+        return new FailedJobs.Members(
+                members.jobs().stream().map(this::shown).toList(), members.keys(), members.retryable());
+    }
+
+    private FailedJob shown(FailedJob job) {
+        if (showPayload) {
+            return job;
+        }
+        String error = job.error() == null && job.cause() == null
                 ? null
                 : "The error's text may quote a message. Set flowable.pubsub.admin.show-payload to see it, or look up job "
                         + job.job() + " in Flowable.";

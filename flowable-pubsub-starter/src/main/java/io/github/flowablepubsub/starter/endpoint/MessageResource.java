@@ -4,11 +4,13 @@ import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.Timeline;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -55,7 +57,13 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         }
     }
 
-    record Similar(List<WaitingInstance> instances) {}
+    /**
+     * The suggestions for a message's key.
+     *
+     * @param own the instances of the key itself; there are no suggestions if it has any
+     * @param key the key with its surrounding whitespace; null if the message has none
+     */
+    record Similar(List<WaitingInstance> instances, List<Timeline.Instance> own, @Nullable String key) {}
 
     record Content(String attributes, String payload, boolean payloadIsBase64) {
         static Content of(InboxContent content) {
@@ -125,7 +133,14 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
     }
 
     Similar similar(long id) {
-        return new Similar(service.similar(id));
+        List<WaitingInstance> similar = service.similar(id);
+        return new Similar(
+                similar,
+                similar.isEmpty() ? service.timeline(id).instances() : List.of(),
+                service.get(id)
+                        .map(InboxMessage::correlationKey)
+                        .map(Keys::original)
+                        .orElse(null));
     }
 
     WebEndpointResponse<Object> preview(long id, Edit edit) {

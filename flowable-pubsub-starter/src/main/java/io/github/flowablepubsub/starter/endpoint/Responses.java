@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.operations.Timeline;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -8,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.ReflectionUtils;
@@ -20,6 +22,9 @@ import org.springframework.util.ReflectionUtils;
 public final class Responses {
     static final int FORBIDDEN = 403;
     static final int CONFLICT = 409;
+
+    /** The components that hold keys in their stored form. */
+    private static final Set<String> KEYS = Set.of("correlationKey", "suggestions", "key", "keys", "correlationKeys");
 
     record Problem(String why) {}
 
@@ -48,15 +53,36 @@ public final class Responses {
         if (body instanceof Timeline.Entry) {
             fields.put("kind", body.getClass().getSimpleName().toUpperCase(Locale.ROOT));
         }
+        Map<String, String> keyTexts = new LinkedHashMap<>();
         for (RecordComponent component : body.getClass().getRecordComponents()) {
             Method accessor = component.getAccessor();
             ReflectionUtils.makeAccessible(accessor);
             Object value = ReflectionUtils.invokeMethod(accessor, body);
             if (value != null) {
                 fields.put(component.getName(), plain(value));
+                if (KEYS.contains(component.getName())) {
+                    addReadable(value, keyTexts);
+                }
             }
         }
+        if (!keyTexts.isEmpty()) {
+            fields.put("keyTexts", keyTexts);
+        }
         return fields;
+    }
+
+    /** Adds the readable text of each key that is stored with a hash. */
+    private static void addReadable(Object value, Map<String, String> keyTexts) {
+        if (value instanceof Map<?, ?> keys) {
+            addReadable(keys.values(), keyTexts);
+        } else if (value instanceof Collection<?> keys) {
+            keys.forEach(key -> addReadable(key, keyTexts));
+        } else if (value instanceof String key) {
+            String readable = Keys.readable(key);
+            if (!readable.equals(key)) {
+                keyTexts.put(key, readable);
+            }
+        }
     }
 
     private static Object plain(Object value) {

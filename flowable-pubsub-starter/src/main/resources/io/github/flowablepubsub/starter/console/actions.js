@@ -45,13 +45,28 @@ export function mainButton(label) {
 }
 
 /**
+ * Shows a note above the view. It takes the focus, because the button that had it is about to be replaced.
+ * @param {Content} content
+ * @param {string} label of its button
+ * @param {() => void} click
+ */
+export function announce(content, label, click) {
+  const note = el("div", { tabindex: -1 }, el("p", {}, content), el("button", { click }, label));
+  byId("news").replaceChildren(note);
+  note.focus();
+  return note;
+}
+
+/**
  * Shows the result of a change, and reloads the view.
  * @param {Content[]} text
  */
 export function report(...text) {
   /** @type {HTMLElement} */
-  const note = el("div", {}, el("p", {}, text), el("button", { click: () => note.remove() }, "Close"));
-  byId("news").replaceChildren(note);
+  const note = announce(text, "Close", () => {
+    note.remove();
+    byId("main").focus();
+  });
   dispatchEvent(new Event("inboxchange"));
 }
 

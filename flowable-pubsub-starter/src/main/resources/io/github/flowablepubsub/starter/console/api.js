@@ -1,4 +1,5 @@
 /** Requests to the endpoint beside which the console is served. */
+import { collectKeyTexts } from "./keys.js";
 
 const ENDPOINT = location.origin + location.pathname.replace(/\/console$/, "");
 
@@ -17,7 +18,7 @@ export function query(parameters) {
 
 /** @param {string} path */
 export async function get(path) {
-  return read(await fetch(ENDPOINT + path));
+  return read(await fetch(ENDPOINT + path, { redirect: "manual" }));
 }
 
 /**
@@ -27,7 +28,7 @@ export async function get(path) {
  */
 export async function post(path, body) {
   /** @param {Record<string, string>} csrf */
-  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", headers: { "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
+  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", redirect: "manual", headers: { "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
   await loadSession(); // a login replaces the CSRF token
   const response = await send(session.csrf ? { [session.csrf.header]: session.csrf.token } : {});
   // An application that is set up for single-page apps expects the cookie's unmasked token.
@@ -40,9 +41,16 @@ export async function post(path, body) {
 
 /** @param {Response} response */
 async function read(response) {
-  const answer = await response.json().catch(() => null);
+  // An application with a login page redirects to it.
+  if (response.type === "opaqueredirect" || response.status === 401) {
+    throw new Error("Your login has expired. Reload the page to log in again.");
+  }
+  const answer = await response
+    .text()
+    .then((text) => JSON.parse(text, collectKeyTexts))
+    .catch(() => null);
   if (!answer || (!response.ok && response.status !== 409)) {
-    throw new Error(answer?.why ?? `The application responded with status ${response.status}. Reload the page; you may have to log in again.`);
+    throw new Error(answer?.why ?? `The application responded with ${response.ok ? "a page instead of data" : "status " + response.status}. Reload the page; you may have to log in again.`);
   }
   return answer;
 }

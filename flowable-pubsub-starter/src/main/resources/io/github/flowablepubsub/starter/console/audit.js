@@ -16,10 +16,12 @@ const ACTIONS = {
   RESUME: "resumed the channel",
   RETRY_SEND: "retried the send",
   RETRY_JOB: "retried the job",
+  RETRY_JOBS: "retried the job",
+  CHANGE_KEY: "edited a message of this key to another key",
 };
 
 /** @type {Record<string, string>} */
-const BULK_ACTIONS = { RETRY: "retried", DISCARD: "discarded" };
+const BULK_ACTIONS = { RETRY: "retried", DISCARD: "discarded", RETRY_JOBS: "retried" };
 
 /**
  * The stored detail of an entry, with its states and its link to a bulk operation in words.
@@ -40,8 +42,13 @@ export function showAction({ actor = "An unknown user", action, why, detail }) {
 
 /** @param {AuditEntry} entry */
 function showEntry(entry) {
-  const subject = entry.messageId ?? entry.instance;
+  const subject = entry.messageId ?? entry.instance ?? entry.correlationKey;
   return [time(entry.at), showAction(entry), subject && orderLink(subject, entry.correlationKey), entry.channel];
+}
+
+/** @param {AuditEntry} entry of a bulk operation */
+function thingOf({ action }) {
+  return action === "RETRY_JOBS" ? "job" : "message";
 }
 
 /** @param {AuditOperation} operation */
@@ -49,10 +56,11 @@ function showOperation({ first, entries, channels }) {
   if (entries === 1) {
     return showEntry(first);
   }
+  const thing = thingOf(first);
   return [
     time(first.at),
-    [el("b", {}, first.actor), ` ${BULK_ACTIONS[first.action]} ${count(entries, "message")}`, first.why && `: ${first.why}`],
-    el("a", { href: address(PATH, { operation: first.id }) }, "Show messages"),
+    [el("b", {}, first.actor), ` ${BULK_ACTIONS[first.action]} ${count(entries, thing)}`, first.why && `: ${first.why}`],
+    el("a", { href: address(PATH, { operation: first.id }) }, `Show ${thing}s`),
     channels.join(", "),
   ];
 }
@@ -67,7 +75,7 @@ export function auditView(view, { operation, before, after = before }) {
   return fill(view, page, ({ entries, operations, next }) => {
     const rows = operation ? entries.map(showEntry) : operations.map(showOperation);
     return [
-      el("h2", {}, operation ? "Messages of a bulk operation" : "Audit trail"),
+      el("h2", {}, operation ? `${entries[0] && thingOf(entries[0]) === "job" ? "Jobs" : "Messages"} of a bulk operation` : "Audit trail"),
       rows.length === 0 ? el("p", {}, "No entries.") : table("Audit trail", ["Time", "Action", "Subject", "Channel"], rows),
       showPages(PATH, { operation }, { after, next }, ["Newest", "Older"]),
     ];

@@ -14,6 +14,8 @@ const LABEL_SLACK = 1.2;
 /** Most urgent first. The badges keep their colours in dark mode. */
 const BADGES = { FAILED: "#c01c28", OVERDUE: "#8f5700", WAITING: "#1a5fb4" };
 
+const INTERRUPTED = "#5a6067";
+
 const ruler = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
 ruler.font = `${FONT_SIZE}px Arial, Helvetica, sans-serif`;
 
@@ -39,13 +41,19 @@ export async function drawBpmn(container, progress, { badge, open }) {
   const urgency = Object.keys(BADGES);
   const tokens = progress.tokens.filter(({ shape }) => shape).toSorted((a, b) => urgency.indexOf(a.state) - urgency.indexOf(b.state));
   const calls = new Map(progress.calls.map(({ activity, instance }) => [activity, instance]));
+  /** @type {(shape: string, text: string, color: string) => void} */
+  const addBadge = (shape, text, color) =>
+    elements.addOverlays(shape, { position: "top-center", label: `\u00a0${text}\u00a0`, style: { font: { color: "#ffffff", size: 13 }, fill: { color }, stroke: { color, width: 3 } } });
   graph.batchUpdate(() => {
     elements.addCssClasses(drawn([...progress.path, ...progress.flows]), "taken");
     elements.addCssClasses(drawn([...calls.keys()]), "link");
     for (const [shape, some] of Map.groupBy(tokens, (token) => token.shape ?? "")) {
-      const color = BADGES[some[0].state];
       elements.addCssClasses([shape], some[0].state);
-      elements.addOverlays(shape, { position: "top-center", label: `\u00a0${badge(some)}\u00a0`, style: { font: { color: "#ffffff", size: 13 }, fill: { color }, stroke: { color, width: 3 } } });
+      addBadge(shape, badge(some), BADGES[some[0].state]);
+    }
+    for (const shape of drawn(progress.interrupted).filter((id) => !tokens.some((token) => token.shape === id))) {
+      elements.addCssClasses([shape], "interrupted");
+      addBadge(shape, "interrupted", INTERRUPTED);
     }
   });
   container.addEventListener("click", ({ target }) => {

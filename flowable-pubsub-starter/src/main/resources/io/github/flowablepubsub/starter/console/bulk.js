@@ -1,8 +1,9 @@
 /** Bulk retry and discard. They change only the messages that their confirmation has described. */
-import { confirmChange, mainButton, report } from "./actions.js";
+import { announce, confirmChange, mainButton, report } from "./actions.js";
 import { get, post, query } from "./api.js";
 import { ageText } from "./filter.js";
-import { badge, byId, count, el, errorText, table, word } from "./page.js";
+import { keyText } from "./keys.js";
+import { badge, count, el, errorText, table, word } from "./page.js";
 
 const STEP = 250;
 const BULK = {
@@ -48,7 +49,7 @@ function describe({ channel, channelTenant, state, reason, event, correlationKey
     channel && `of channel ${channel}${channelTenant ? " of " + channelTenant : ""}`,
     reason ? `${states ?? "unfinished"} as ${reason}` : states,
     event && `with event ${event}`,
-    correlationKey && `with key ${correlationKey}`,
+    correlationKey && `with key ${keyText(correlationKey)}`,
     olderThan && `older than ${ageText(olderThan)}`,
   ].filter(Boolean);
   return criteria.length > 0 ? " " + criteria.join(", ") : "";
@@ -61,7 +62,7 @@ function describe({ channel, channelTenant, state, reason, event, correlationKey
  * @param {string} what
  */
 async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
-  const [name, effect] = BULK[action];
+  const [name, effect, done] = BULK[action];
   const rows = counts.map(({ messages, event = "unknown event", state, reason }) => [count(messages, "message"), event, badge(state, reason)]);
   const content = [
     table("Affected messages", ["Count", "Event", "State"], rows),
@@ -71,24 +72,23 @@ async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
   if (given) {
     // A message is skipped if it has meanwhile moved to a state that the operator was not shown.
     const state = [...new Set(counts.map((each) => each.state))].join();
-    await run(action, ids, { ...given, ...filter, channel: filter.channel ?? "*", state }, `${name} ${what}`);
+    await runInSteps("/" + action, ids, { ...given, ...filter, channel: filter.channel ?? "*", state }, { label: `${name} ${what}`, thing: "message", done });
   }
 }
 
 /**
  * Works in steps that can be stopped.
- * @param {keyof BULK} action
- * @param {number[]} ids in the order in which they are changed
+ * @param {string} path
+ * @param {(number | string)[]} ids in the order in which they are changed
  * @param {object} request
- * @param {string} label
+ * @param {{label: string, thing: string, done: string}} words
  */
-async function run(action, ids, request, label) {
-  const done = BULK[action][2];
+export async function runInSteps(path, ids, request, { label, thing, done }) {
   const sum = { done: 0, others: 0, examples: /** @type {{id: number}[]} */ ([]) };
   let stopped = false;
   const bar = el("progress", { max: ids.length, value: 0, "aria-label": label });
   const progress = el("span", { "aria-live": "off" });
-  byId("news").replaceChildren(el("div", {}, el("p", {}, bar, " ", progress), el("button", { click: () => (stopped = true) }, "Stop")));
+  announce([bar, " ", progress], "Stop", () => (stopped = true));
   scrollTo(0, 0);
   let trouble = "";
   try {
@@ -96,10 +96,10 @@ async function run(action, ids, request, label) {
     for (let from = 0; from < ids.length && !stopped; from += STEP) {
       progress.textContent = `${count(sum.done)} of ${count(ids.length)} ${done}`;
       /** @type {BulkResult} */
-      const answer = await post("/" + action, { ...request, ids: ids.slice(from, from + STEP).join(), operation });
+      const answer = await post(path, { ...request, ids: ids.slice(from, from + STEP).join(), operation });
       sum.done += answer.done;
       sum.others += answer.others;
-      sum.examples.push(...answer.examples);
+      sum.examples.push(...(answer.examples ?? []));
       operation = answer.operation;
       bar.value = sum.done + sum.others;
     }
@@ -107,9 +107,9 @@ async function run(action, ids, request, label) {
     trouble = ` Then it failed: ${errorText(error)}`;
   }
   report(
-    `${count(sum.done, "message")} ${sum.done === 1 ? "was" : "were"} ${done}.`,
+    `${count(sum.done, thing)} ${sum.done === 1 ? "was" : "were"} ${done}.`,
     sum.others > 0 && [
-      ` ${count(sum.others)} had changed meanwhile or could not be changed, and ${sum.others === 1 ? "was" : "were"} skipped: `,
+      ` ${count(sum.others)} had changed meanwhile or could not be changed, and ${sum.others === 1 ? "was" : "were"} skipped${sum.examples.length > 0 ? ": " : "."}`,
       sum.examples.slice(0, 5).map(({ id }) => [el("a", { href: "#/" + id }, `row ${id}`), " "]),
     ],
     stopped && sum.done + sum.others < ids.length && " Stopped; the others are as before.",

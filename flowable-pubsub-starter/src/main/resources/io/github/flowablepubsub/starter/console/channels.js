@@ -1,6 +1,7 @@
 /** Inbound channels, their pauses, and this node's problems. */
 import { change, mainButton } from "./actions.js";
 import { session } from "./api.js";
+import { keyText } from "./keys.js";
 import { ago, count, el, time } from "./page.js";
 
 /** @type {Record<string, string[]>} */
@@ -22,11 +23,11 @@ const STATES = {
 export function showNotices({ relay, channels, pauses, stuckDeliveries }) {
   /** @type {Content[]} */
   const lines = [
-    ...pauses.map((pause) => [`Channel ${nameOf(pause)} is paused (${pause.scope.toLowerCase()}) since `, time(pause.since), ` by ${pause.actor}: ${pause.why}`]),
+    ...pauses.map((pause) => [session.mayPause && el("span", { class: "actions" }, resumeButton(pause)), `Channel ${nameOf(pause)} is paused (${pause.scope.toLowerCase()}) since `, time(pause.since), ` by ${pause.actor}: ${pause.why}`]),
     ...channels.filter(isDown).map((channel) => [`Channel ${nameOf(channel)} can't receive messages`, channel.since && [" since ", time(channel.since)], "."]),
     ...stuckDeliveries.map(({ row, correlationKey, activity = "an unknown activity", seconds }) => [
       "Delivery of ",
-      el("a", { href: "#/" + row }, correlationKey ?? `row ${row}`),
+      el("a", { href: "#/" + row }, keyText(correlationKey ?? `row ${row}`)),
       ` has been stuck at ${activity} for ${count(seconds)} s on this node. The log has its stack trace.`,
     ]),
     !relay && "This node delivers nothing: its relay has stopped. Check the log, and restart the node.",
@@ -61,11 +62,11 @@ function nameOf({ channel, channelTenant }) {
  */
 function showChannel(channel, paused) {
   const [sign, state] = STATES[channel.state];
-  const [label, toggle] = paused ? ["Resume", resume] : ["Pause", pause];
+  const toggle = paused ? resumeButton(channel) : el("button", { click: () => pause(channel), "aria-label": `Pause ${nameOf(channel)}` }, "Pause");
   return el(
     "li",
     { class: isDown(channel) && "down" },
-    session.mayPause && el("p", { class: "actions" }, el("button", { click: () => toggle(channel), "aria-label": `${label} ${nameOf(channel)}` }, label)),
+    session.mayPause && el("p", { class: "actions" }, toggle),
     el("p", {}, el("b", {}, nameOf(channel)), paused && el("span", { class: "trouble" }, " Paused")),
     el("p", {}, el("span", { "aria-hidden": "true", class: "sign" }, isDown(channel) ? "!" : sign), " ", state, channel.since && [" since ", time(channel.since)]),
     channel.why && el("p", {}, channel.why),
@@ -86,7 +87,12 @@ function pause({ channel, channelTenant }) {
   return change(question, `/channels/${encodeURIComponent(channel)}/pause`, { channelTenant }, "The channel was paused.");
 }
 
-/** @param {Channel} channel */
+/** @param {ChannelKey} channel */
+export function resumeButton(channel) {
+  return el("button", { click: () => resume(channel), "aria-label": `Resume ${nameOf(channel)}` }, "Resume");
+}
+
+/** @param {ChannelKey} channel */
 function resume({ channel, channelTenant }) {
   const question = { title: `Resume ${channel}?`, content: "Its messages get a new time to live.", button: mainButton("Resume") };
   return change(question, `/channels/${encodeURIComponent(channel)}/resume`, { channelTenant }, "The channel was resumed.");

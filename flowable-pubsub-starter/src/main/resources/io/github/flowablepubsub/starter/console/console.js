@@ -6,7 +6,8 @@ import { messagesView } from "./list.js";
 import { messageView } from "./message.js";
 import { searchView } from "./order.js";
 import { overviewView } from "./overview.js";
-import { byId, fill, section, submitted } from "./page.js";
+import { byId, fill, section, submitted, timeZone } from "./page.js";
+import { keepView, linkTo, restoreView } from "./route.js";
 import { waitingView } from "./waiting.js";
 
 const main = byId("main");
@@ -18,10 +19,22 @@ if (window.top !== window.self) {
 
 const ready = fill(byId("who"), loadSession(), () => [session.user && `Logged in as ${session.user}`, !session.mayWrite && " (read-only)"]);
 
+byId("zone").textContent = `Times in ${timeZone()}`;
+
+const tabs = new Map([...document.querySelectorAll("nav a")].map((tab) => [tab, tab.getAttribute("href")]));
+document.querySelectorAll("header a").forEach((link) => linkTo(link, link.getAttribute("href") ?? "#"));
+
+/** @param {string} fragment */
+function markTab(fragment) {
+  tabs.forEach((own, tab) => (tab.ariaCurrent = own === fragment ? "page" : null));
+}
+
 async function show() {
+  keepView();
   const [path, search] = location.hash.slice(1).split("?");
   const parameters = Object.fromEntries(new URLSearchParams(search));
   /** @type {HTMLInputElement} */ (byId("q")).value = parameters.q ?? "";
+  markTab(/^\/\d+$/.test(path) || (!path && search) ? "#/messages" : "#" + path);
   await ready;
   const view = section("view");
   main.replaceChildren(view);
@@ -61,4 +74,5 @@ addEventListener("hashchange", () => {
   scrollTo(0, 0);
   show();
 });
+restoreView();
 show();

@@ -1,10 +1,12 @@
 /** Shows how far a process instance has come: as a diagram, or as text if its model has no layout. */
 import { get, query } from "./api.js";
 import { drawBpmn } from "./bpmn.js";
+import { keyText } from "./keys.js";
 import { count, el, errorText, nodes, orderLink, table } from "./page.js";
+import { statusLabel } from "./status.js";
 
 const ZOOM_STEP = 1.25;
-const LEGEND = { taken: "Path taken", WAITING: "Waiting", OVERDUE: "Overdue", FAILED: "Failed" };
+const LEGEND = { taken: "Path taken", interrupted: "Interrupted", WAITING: "Waiting", OVERDUE: "Overdue", FAILED: "Failed" };
 
 /**
  * @param {Instance} instance
@@ -21,7 +23,8 @@ export async function loadDiagram(instance, order) {
   const nameOf = (id) => names.get(id) ?? id;
   const caller = order.callerOf(instance.id);
   const key = order.keyOf(instance.id) ?? instance.id;
-  const caption = el("figcaption", {}, el("b", {}, instance.name), instance.ended && " (ended)", key !== order.key && ` ${key}`, caller && [", called by ", order.link(caller.id)]);
+  const status = instance.status !== "RUNNING" && ` (${statusLabel(instance).toLowerCase()})`;
+  const caption = el("figcaption", {}, el("b", {}, instance.name), status, key !== order.key && ` ${keyText(key)}`, caller && [", called by ", order.link(caller.id)]);
   const calls = progress.calls.map((call) => el("span", {}, "Called at ", el("b", {}, nameOf(call.activity)), ": ", orderLink(call.instance, call.process)));
   const body = el("div", { class: "body" });
   if (progress.bpmn) {
@@ -41,7 +44,7 @@ export async function loadDiagram(instance, order) {
  */
 async function draw(body, progress, process, nameOf) {
   const tokens = progress.tokens.map((token) => `${nameOf(token.activity)}: ${describe(token)}`);
-  const canvas = el("div", { class: "canvas", tabindex: 0, role: "img", "aria-label": [`Diagram of ${process}`, ...tokens].join(". ") });
+  const canvas = el("div", { class: "canvas", tabindex: 0, role: "img", "aria-label": [`Diagram of ${process}`, ...progress.interrupted.map((id) => `${nameOf(id)}: interrupted`), ...tokens].join(". ") });
   body.append(canvas);
   body.setAttribute("aria-busy", "true");
   try {
@@ -72,8 +75,13 @@ function showZoom({ zoom, fit }) {
  * @param {Progress} progress
  * @param {(id: string) => string} nameOf
  */
-function showAsText(why, { path, tokens }, nameOf) {
-  return [el("p", { class: "quiet" }, why), path.length > 0 && el("p", {}, "Path taken: ", path.map(nameOf).join(", ")), showTokens(tokens, nameOf)];
+function showAsText(why, { path, interrupted, tokens }, nameOf) {
+  return [
+    el("p", { class: "quiet" }, why),
+    path.length > 0 && el("p", {}, "Path taken: ", path.map(nameOf).join(", ")),
+    interrupted.length > 0 && el("p", {}, "Interrupted: ", interrupted.map(nameOf).join(", ")),
+    showTokens(tokens, nameOf),
+  ];
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Edit and retry. Only content that has been previewed can be submitted. */
 import { change, mainButton } from "./actions.js";
 import { post } from "./api.js";
+import { keyText } from "./keys.js";
 import { el, fill } from "./page.js";
 
 /** @param {MessageDetails} message */
@@ -18,9 +19,9 @@ export function editMessage({ id, payload, payloadIsBase64, attributes, nextAtte
   const preview = () => {
     const previewed = version;
     const edited = { payload: bodyField.value, payloadIsBase64, attributes: attributesField.value };
-    return fill(result, post(`/messages/${id}/preview`, edited), (/** @type {Preview} */ { problem, correlationKey, events }) => {
+    return fill(result, post(`/messages/${id}/preview`, edited), (/** @type {Preview} */ { problem, warning, correlationKey, events }) => {
       button.disabled = problem !== undefined || previewed !== version;
-      return [problem && el("p", { class: "trouble" }, problem), events.map((event) => showEvent(event, correlationKey))];
+      return [problem && el("p", { class: "trouble" }, problem), warning && el("p", { class: "notice" }, warning), events.map((event) => showEvent(event, correlationKey))];
     });
   };
   invalidate();
@@ -54,7 +55,7 @@ function showEvent({ key, fields, receivers }, correlationKey) {
     el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value)))),
     receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
     receivers.map(({ instance, businessKey = correlationKey ?? instance, activity, activityName = activity, definition }) =>
-      el("p", {}, instance ? `Matches ${businessKey} at ${activityName ?? definition}` : `Matches the start of ${definition}`),
+      el("p", {}, instance ? `Matches ${keyText(businessKey ?? "")} at ${activityName ?? definition}` : `Matches the start of ${definition}`),
     ),
     receivers.length > 1 && el("p", { class: "quiet" }, "Unless the channel allows several receivers, the message will be parked as ambiguous."),
   ];

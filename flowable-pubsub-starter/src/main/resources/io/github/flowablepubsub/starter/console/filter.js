@@ -1,4 +1,5 @@
 /** Filters of lists. A filter lives in the address, so it can be bookmarked, shared and undone with Back. */
+import { keyText } from "./keys.js";
 import { query } from "./api.js";
 import { count, el } from "./page.js";
 
@@ -52,7 +53,7 @@ export function showFilter(path, filter, choices, others) {
     { class: "filter", role: "group", "aria-label": "Filter" },
     choices.map((choice) => showChoice(path, filter, choice)),
     removable.map(([name, label]) =>
-      el("a", { href: address(path, { ...filter, [name]: undefined }), class: "chip", title: "Remove from the filter" }, `${label}: ${filter[name]} ✕`),
+      el("a", { href: address(path, { ...filter, [name]: undefined }), class: "chip", title: "Remove from the filter" }, `${label}: ${keyText(filter[name] ?? "")} ✕`),
     ),
     Object.values(filter).some((value) => value !== undefined) && el("a", { href: address(path, {}) }, "Clear filter"),
   );

@@ -1,35 +1,122 @@
-/** Failed jobs of an order's asynchronous steps and timers. */
-import { change, mainButton } from "./actions.js";
-import { session } from "./api.js";
-import { el, time } from "./page.js";
+/** Failed jobs of asynchronous steps and timers: those of one order, and the overview's groups. */
+import { change, confirmChange, mainButton, report } from "./actions.js";
+import { get, query, session } from "./api.js";
+import { runInSteps } from "./bulk.js";
+import { count, el, errorText, fill, orderLink, time } from "./page.js";
 
 const STATES = { DEAD_LETTERED: "Dead-lettered", FAILING: "Failing", RETRYING: "Being retried", SUSPENDED: "Suspended" };
+const LISTED = 50;
 
 /**
  * @param {FailedJob[]} jobs
  * @param {Order} order
  */
 export function showFailedJobs(jobs, order) {
-  return jobs.length > 0 && [el("h3", {}, "Failed jobs"), el("ul", { class: "cards" }, jobs.map((job) => showJob(job, order)))];
+  return jobs.length > 0 && [el("h3", {}, "Failed jobs"), el("ul", { class: "cards" }, jobs.map((job) => showJob(job, order.link(job.instance))))];
+}
+
+/** @param {FailedJob} job */
+function stepOf({ activity = "A job", activityName = activity }) {
+  return activityName;
+}
+
+/**
+ * The button that retries a job, if the user may do so now.
+ * @param {FailedJob} job
+ */
+export function retryButton(job) {
+  const retry = () => {
+    const question = { title: "Retry this job?", content: `${stepOf(job)} runs again, and repeats its calls to other systems.`, button: mainButton("Retry") };
+    return change(question, `/jobs/${encodeURIComponent(job.job)}/retry`, { instance: job.instance }, "The job was retried.");
+  };
+  const mayRetry = session.mayRetryJobs && (job.state === "DEAD_LETTERED" || job.state === "FAILING");
+  return mayRetry && el("button", { click: retry, "aria-label": `Retry job: ${stepOf(job)}` }, "Retry job");
+}
+
+/** @param {FailedJob} job */
+function showCause({ error, cause = error, exception }) {
+  return el("p", {}, cause, exception && [" ", el("code", { class: cause && "quiet" }, exception)]);
 }
 
 /**
  * @param {FailedJob} job
- * @param {Order} order
+ * @param {Content} instance
  */
-function showJob({ job, state, instance, activity, activityName = activity ?? "A job", nextAttempt, exception, error }, order) {
-  const retry = () => {
-    const question = { title: "Retry this job?", content: `${activityName} runs again, and repeats its calls to other systems.`, button: mainButton("Retry") };
-    return change(question, `/jobs/${encodeURIComponent(job)}/retry`, { instance }, "The job was retried.");
-  };
-  const mayRetry = session.mayRetryJobs && (state === "DEAD_LETTERED" || state === "FAILING");
+function showJob(job, instance) {
+  const retry = retryButton(job);
   return el(
     "li",
     {},
-    mayRetry && el("p", { class: "actions" }, el("button", { click: retry, "aria-label": `Retry job: ${activityName}` }, "Retry job")),
-    el("p", {}, el("b", { class: "trouble" }, STATES[state]), ` ${activityName} in `, order.link(instance)),
-    nextAttempt && el("p", { class: "quiet" }, "Next attempt at ", time(nextAttempt)),
-    state === "SUSPENDED" && el("p", { class: "quiet" }, "Activate the instance before you retry its job."),
-    el("p", {}, error, exception && [" ", el("code", { class: error && "quiet" }, exception)]),
+    retry && el("p", { class: "actions" }, retry),
+    el("p", {}, el("b", { class: "trouble" }, STATES[job.state]), ` ${stepOf(job)} in `, instance),
+    job.nextAttempt && el("p", { class: "quiet" }, "Next attempt at ", time(job.nextAttempt)),
+    job.state === "SUSPENDED" && el("p", { class: "quiet" }, "Activate the instance before you retry its job."),
+    showCause(job),
   );
+}
+
+/** @param {FailedJobs} response */
+export function showJobGroups({ groups, groupCount, complete }) {
+  return (
+    groups.length > 0 && [
+      el("h3", {}, "Failed jobs"),
+      el("ul", { class: "cards" }, groups.map(showGroup)),
+      groupCount > groups.length && el("p", { class: "quiet" }, `These are the ${count(groups.length)} largest of ${count(groupCount, "group")}.`),
+      !complete && el("p", { class: "quiet" }, "The groups count only the first 20,000 jobs."),
+    ]
+  );
+}
+
+/** @param {JobGroup} group */
+function showGroup(group) {
+  const { id, process, tenant, example, counts } = group;
+  const numbers = [counts.deadLettered > 0 && `${count(counts.deadLettered)} dead-lettered`, counts.failing > 0 && `${count(counts.failing)} failing`];
+  const total = counts.deadLettered + counts.failing;
+  const members = el("div", {});
+  const load = () => details.open && fill(members, get("/jobs/group" + query({ q: id, limit: LISTED })), (found) => showMembers(found, total));
+  /** @type {HTMLDetailsElement} */
+  const details = el("details", { toggle: load }, el("summary", {}, total === 1 ? "Show the job" : "Show the jobs"), members);
+  return el(
+    "li",
+    {},
+    session.mayRetryJobs && el("p", { class: "actions" }, el("button", { click: () => retryGroup(group), "aria-label": `Retry all: ${stepOf(example)} in ${process}` }, "Retry all")),
+    el("p", {}, el("b", { class: "trouble" }, numbers.filter(Boolean).join(", ")), " at ", el("b", {}, stepOf(example)), ` in ${process}`, tenant && ` of ${tenant}`),
+    showCause(example),
+    details,
+  );
+}
+
+/**
+ * @param {JobMembers} members
+ * @param {number} total
+ */
+function showMembers({ jobs, keys }, total) {
+  return [
+    jobs.length === 0 && el("p", {}, "No job of this group is left."),
+    el("ul", {}, jobs.map((job) => showJob(job, orderLink(job.instance, keys[job.instance])))),
+    jobs.length === LISTED && total > LISTED && el("p", { class: "quiet" }, `These are the first ${LISTED} of ${count(total)}.`),
+  ];
+}
+
+/**
+ * Retries the jobs that are in a group now. Those that fail later are left alone.
+ * @param {JobGroup} group
+ */
+async function retryGroup({ id, process, example }) {
+  try {
+    /** @type {JobMembers} */
+    const { retryable } = await get("/jobs/group" + query({ q: id, limit: 1 }));
+    if (retryable.length === 0) {
+      report("Nothing was done: the jobs of this group were retried meanwhile, or their instances are suspended.");
+      return;
+    }
+    const label = `Retry ${count(retryable.length, "job")} at ${stepOf(example)} in ${process}`;
+    const content = [showCause(example), el("p", {}, "Each runs again, and repeats its calls to other systems.")];
+    const given = await confirmChange({ title: label + "?", content, button: mainButton(`Retry ${count(retryable.length)}`) });
+    if (given) {
+      await runInSteps("/jobs/selected/retry", retryable, given, { label, thing: "job", done: "retried" });
+    }
+  } catch (error) {
+    report(`Nothing was done: ${errorText(error)}`);
+  }
 }

@@ -2,6 +2,7 @@
 import { get, query, session } from "./api.js";
 import { changeMatching, changeSelected } from "./bulk.js";
 import { AGE, pick, showFilter, showPages } from "./filter.js";
+import { keyText } from "./keys.js";
 import { ago, badge, count, el, fill, table, time, word } from "./page.js";
 
 const PATH = "/messages";
@@ -78,7 +79,7 @@ function choices(filter, seen, channels) {
  * @param {Content} [box]
  */
 function showRow({ id, correlationKey = "no key", state, reason, event = "unknown", channel, receivedAt }, box) {
-  const link = el("a", { href: "#/" + id, "aria-label": `Message ${correlationKey}` }, correlationKey);
+  const link = el("a", { href: "#/" + id, "aria-label": `Message ${keyText(correlationKey)}` }, keyText(correlationKey));
   return [[box, link], badge(state, reason), event, channel, [time(receivedAt), ", ", el("span", { class: "quiet whole" }, ago(receivedAt))]];
 }
 
@@ -89,7 +90,7 @@ function showRow({ id, correlationKey = "no key", state, reason, event = "unknow
  */
 function showMessages(messages, filter, total) {
   const changeable = session.mayWrite ? messages.filter(({ state }) => UNFINISHED.includes(state)) : [];
-  const boxes = new Map(changeable.map((message) => [message, checkbox(`Select ${message.correlationKey ?? "row " + message.id}`, update)]));
+  const boxes = new Map(changeable.map((message) => [message, checkbox(`Select ${keyText(message.correlationKey ?? "row " + message.id)}`, () => select(message))]));
   const selected = () => changeable.filter((message) => boxes.get(message)?.checked);
   const all = checkbox("Select this page", () => {
     boxes.forEach((box) => (box.checked = all.checked));
@@ -99,6 +100,13 @@ function showMessages(messages, filter, total) {
   const button = (action) => el("button", { click: () => (selected().length > 0 ? changeSelected(action, filter, selected()) : changeMatching(action, filter)) });
   const [retry, discard] = [button("retry"), button("discard")];
 
+  // It follows the checkbox that was changed last, so that the buttons are two key presses away.
+  const skip = el("button", { class: "skip", click: () => retry.focus() }, "Go to the actions");
+  /** @param {Message} message */
+  function select(message) {
+    boxes.get(message)?.after(skip);
+    update();
+  }
   function update() {
     const { length } = selected();
     const scope = length > 0 ? `${count(length)} selected` : `all ${count(Math.max(total, changeable.length))}`;

@@ -2,6 +2,7 @@
 import { change, mainButton } from "./actions.js";
 import { get, query, session } from "./api.js";
 import { editMessage } from "./edit.js";
+import { keyText } from "./keys.js";
 import { showOrder } from "./order.js";
 import { ago, badge, count, el, fill, orderLink, section, sentence, time } from "./page.js";
 import { loadSimilar } from "./similar.js";
@@ -59,7 +60,7 @@ function showMessage(message, order) {
   // For other reasons the error repeats what the page shows.
   const errorIsCause = unfinished && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
   return [
-    el("h2", {}, message.correlationKey ?? "Message without a key"),
+    el("h2", {}, keyText(message.correlationKey ?? "Message without a key")),
     el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `received ${ago(message.receivedAt)}`))),
     el(
       "div",
@@ -100,7 +101,7 @@ function showButtons(message) {
     { class: "actions" },
     message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
     ["PARKED", "WAITING"].includes(message.state) && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
-    message.state === "WAITING" && el("button", { click: () => act("park", message) }, "Park"),
+    message.state !== "PARKED" && el("button", { click: () => act("park", message) }, "Park"),
     el("button", { click: () => act("discard", message) }, "Discard"),
   );
 }

@@ -1,9 +1,12 @@
-/** One order: what has failed, what it waits for, its diagrams, instances and timeline. */
+/** One order: why it stands still, what has failed, what it waits for, its diagrams, instances and timeline. */
 import { get, query } from "./api.js";
 import { loadDiagram } from "./diagram.js";
 import { showFailedJobs } from "./jobs.js";
+import { keyText } from "./keys.js";
 import { ago, el, fill, orderLink, table, time } from "./page.js";
 import { showUnsent } from "./sends.js";
+import { showStandstill } from "./standstill.js";
+import { statusLabel } from "./status.js";
 import { showTimeline } from "./timeline.js";
 import { deadline } from "./waiting.js";
 
@@ -13,17 +16,42 @@ import { deadline } from "./waiting.js";
  */
 export function searchView(view, q) {
   return fill(view, get("/orders/search" + query({ q })), async (/** @type {Timeline} */ found) => {
-    const { entries, instances, suggestions, waiting } = found;
+    const { entries, instances, waiting } = found;
     const order = orderOf(instances);
+    const [standstill, history] = await Promise.all([showStandstill(found, order), showHistory(found, order, q)]);
     return [
-      el("h2", {}, order.key ?? q),
-      entries.length + suggestions.length === 0 && el("p", {}, "Nothing found. Finished messages are removed after the deduplication window."),
-      suggestions.length > 0 && el("p", { class: "pages" }, "Keys with this prefix:", suggestions.map((key) => orderLink(key))),
+      el("h2", {}, keyText(order.key ?? q)),
+      standstill,
+      showSuggestions(found),
+      entries.length === 0 && showWhatWasSearched(q, found),
       showFailures(found, order),
       showWaiting(waiting, order),
-      await showHistory(found, order, q),
+      history,
     ];
   });
+}
+
+/** @param {Timeline} timeline */
+function showSuggestions({ suggestions, moreSuggestions }) {
+  return [
+    suggestions.length > 0 && el("p", { class: "pages" }, "Keys with this prefix:", suggestions.map((key) => orderLink(key))),
+    moreSuggestions && el("p", {}, `More keys have this prefix than these ${suggestions.length}. Type more of the key.`),
+  ];
+}
+
+/**
+ * @param {string} q
+ * @param {Timeline} timeline
+ */
+function showWhatWasSearched(q, { suggestions }) {
+  return [
+    suggestions.length === 0 && el("p", {}, `Nothing found: no key is “${q}” or begins with it, and no message or instance has this id.`),
+    el(
+      "p",
+      { class: "quiet" },
+      "The search does not look inside keys, so type a key from its first character. An instance without messages or a business key is found only by its whole key.",
+    ),
+  ];
 }
 
 /** @param {Timeline} timeline */
@@ -50,12 +78,13 @@ function orderOf(instances) {
   const key = keys.size === 1 ? [...keys][0] : undefined;
   return {
     key,
+    instance: (id) => byId.get(id),
     keyOf,
     callerOf,
     link(id) {
       const name = byId.get(id)?.name;
       const own = keyOf(id);
-      return orderLink(id, name && own && own !== key ? `${name} ${own}` : name);
+      return orderLink(id, name && own && own !== key ? `${name} ${keyText(own)}` : name);
     },
     activity(id, activity) {
       const names = byId.get(id)?.activityNames ?? {};
@@ -114,13 +143,14 @@ function withDiagram(instances, order, searched) {
  * @param {Order} order
  */
 function showInstances(instances, order) {
-  const rows = instances.map(({ id, name, businessKey, correlationKey, started, ended }) => {
+  const rows = instances.map((instance) => {
+    const { id, name, businessKey, correlationKey, started, ended, status } = instance;
     const caller = order.callerOf(id);
     return [
       [orderLink(id, name), caller && el("span", { class: "called" }, ` called by ${caller.name}`)],
-      [...new Set([businessKey, correlationKey])].filter(Boolean).join(", ") || order.keyOf(id),
+      [...new Set([businessKey, correlationKey])].flatMap((key) => (key ? keyText(key) : [])).join(", ") || keyText(order.keyOf(id) ?? ""),
       started && time(started),
-      ended ? ["Ended at ", time(ended)] : "Running",
+      el("span", { class: status === "SUSPENDED" && "trouble" }, statusLabel(instance), ended && [" at ", time(ended)]),
       el("code", { class: "quiet" }, id),
     ];
   });

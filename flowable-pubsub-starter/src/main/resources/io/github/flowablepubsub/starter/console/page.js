@@ -1,4 +1,6 @@
 /** Builds the page out of elements and text. What a message brings is text, and never anything else. */
+import { keyText } from "./keys.js";
+import { linkTo } from "./route.js";
 
 /**
  * An HTML element. Functions among the attributes listen to events; what is undefined, null or false is left out.
@@ -32,6 +34,8 @@ function build(element, attributes, content) {
   for (const [name, value] of Object.entries(attributes)) {
     if (typeof value === "function") {
       element.addEventListener(name, value);
+    } else if (name === "href") {
+      linkTo(element, String(value));
     } else if (value !== undefined && value !== null && value !== false) {
       element.setAttribute(name, value === true ? "" : String(value));
     }
@@ -91,6 +95,11 @@ export function time(iso) {
   return el("time", { datetime: iso, title: iso }, (today ? "" : day.format(date) + ", ") + clock.format(date));
 }
 
+/** The name of the time zone in which times are shown. */
+export function timeZone() {
+  return clock.resolvedOptions().timeZone;
+}
+
 /**
  * How long ago that was, roughly.
  * @param {string} iso
@@ -138,7 +147,7 @@ export function table(label, columns, rows) {
  * @param {string} [label]
  */
 export function orderLink(search, label = search) {
-  return el("a", { href: "#/search?q=" + encodeURIComponent(search) }, label);
+  return el("a", { href: "#/search?q=" + encodeURIComponent(search) }, keyText(label));
 }
 
 /** @param {unknown} error */

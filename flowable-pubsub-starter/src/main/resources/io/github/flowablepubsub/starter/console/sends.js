@@ -32,16 +32,25 @@ export function showUnsent(sends, showSender = ({ instance, businessKey }) => ["
  */
 function showSend(send, sender) {
   const failed = send.state !== "PENDING";
-  const retry = () => {
-    const question = { title: "Retry this send?", content: `${send.event} is published to ${send.channel}.`, button: mainButton("Retry") };
-    return change(question, `/sends/${encodeURIComponent(send.job)}/retry`, {}, "The send was retried.");
-  };
+  const retry = retrySendButton(send);
   return el(
     "li",
     {},
-    failed && session.mayWrite && el("p", { class: "actions" }, el("button", { click: retry }, "Retry send")),
+    retry && el("p", { class: "actions" }, retry),
     el("p", {}, el("b", { class: failed && "trouble" }, STATES[send.state]), ` ${send.event} to ${send.channel} `, sender),
     el("p", { class: "quiet" }, `At ${send.activityName ?? send.activity}`, send.since && [" since ", time(send.since)], send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)]),
     send.error && el("p", {}, send.error),
   );
+}
+
+/**
+ * The button that retries a send, if it has failed and the user may retry it.
+ * @param {Send} send
+ */
+export function retrySendButton({ job, state, event, channel }) {
+  const retry = () => {
+    const question = { title: "Retry this send?", content: `${event} is published to ${channel}.`, button: mainButton("Retry") };
+    return change(question, `/sends/${encodeURIComponent(job)}/retry`, {}, "The send was retried.");
+  };
+  return state !== "PENDING" && session.mayWrite && el("button", { click: retry }, "Retry send");
 }

@@ -1,10 +1,12 @@
 /** Suggestions for a message whose key may be mistyped. */
 import { get, query, session } from "./api.js";
 import { editMessage } from "./edit.js";
+import { keyText } from "./keys.js";
 import { el, fill, orderLink, section, time } from "./page.js";
+import { showPlace } from "./status.js";
 
 /**
- * A section that fills itself with the instances that wait for nearly the message's key.
+ * A section that fills itself with the instances of the message's key, or else those that wait for another spelling of it.
  * @param {MessageDetails} message
  */
 export function loadSimilar(message) {
@@ -14,12 +16,14 @@ export function loadSimilar(message) {
     return null;
   }
   const target = section("similar");
-  fill(target, get("/messages/similar" + query({ q: id })), (/** @type {{instances: Wait[]}} */ { instances }) =>
-    instances.length > 0 && [
-      el("h3", {}, "Waiting with a similar key"),
-      el("ul", { class: "cards" }, instances.map((wait) => showSuggestion(message, correlationKey, wait))),
+  fill(target, get("/messages/similar" + query({ q: id })), (/** @type {Similar} */ { instances, own, key = correlationKey }) => [
+    own.length > 0 && [
+      el("h3", {}, `${keyText(key)} has ${own.length === 1 ? "an instance" : "instances"} of its own`),
+      el("ul", { class: "cards" }, own.map((instance) => el("li", {}, orderLink(instance.id, instance.name), " ", showPlace(instance), "."))),
     ],
-  );
+    key.trim() && key.trim() !== key && el("p", { class: "pages" }, "The key has whitespace around it.", orderLink(key.trim(), `Search for ${key.trim()}`)),
+    instances.length > 0 && [el("h3", {}, "Waiting with a similar key"), el("ul", { class: "cards" }, instances.map((wait) => showSuggestion(message, key, wait)))],
+  ]);
   return target;
 }
 
@@ -47,6 +51,16 @@ function showSuggestion(message, typed, { instance, correlationKey = "", busines
  */
 function withKey(message, typed, meant) {
   /** @param {string} [text] */
-  const corrected = (text) => (text?.split(typed).length === 2 ? text.split(typed).join(meant) : text);
+  const corrected = (text) => replacedOnce(text, typed, meant) ?? replacedOnce(text, JSON.stringify(typed), JSON.stringify(meant)) ?? text;
   return { ...message, payload: message.payloadIsBase64 ? message.payload : corrected(message.payload), attributes: corrected(message.attributes) };
+}
+
+/**
+ * @param {string | undefined} text
+ * @param {string} from
+ * @param {string} to
+ */
+function replacedOnce(text, from, to) {
+  const parts = text?.split(from);
+  return parts?.length === 2 ? parts.join(to) : undefined;
 }

@@ -1,6 +1,7 @@
 /** What has happened to one order, oldest first. */
 import { showAction } from "./audit.js";
 import { badge, el, time } from "./page.js";
+import { statusVerb } from "./status.js";
 
 /**
  * @param {Timeline} timeline
@@ -26,8 +27,10 @@ function showEntry(entry, order) {
   const where = ({ instance, activity }) => [order.link(instance), activity && ` at ${order.activity(instance, activity)}`];
   switch (entry.kind) {
     case "STARTED":
-    case "ENDED":
-      return [order.callerOf(entry.instance) && "Called process ", order.link(entry.instance), " ", entry.kind.toLowerCase()];
+    case "ENDED": {
+      const ended = entry.kind === "ENDED" && order.instance(entry.instance);
+      return [order.callerOf(entry.instance) && "Called process ", order.link(entry.instance), " ", ended ? statusVerb(ended) : "started"];
+    }
     case "RECEIVED":
       return ["Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
     case "DELIVERED":

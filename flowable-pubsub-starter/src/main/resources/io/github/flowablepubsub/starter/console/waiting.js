@@ -1,6 +1,7 @@
 /** Instances that wait for a message. */
 import { get, query } from "./api.js";
 import { AGE, address, pick, showFilter, showPages } from "./filter.js";
+import { keyText } from "./keys.js";
 import { ago, count, el, fill, orderLink, table, time } from "./page.js";
 
 const PATH = "/waiting";
@@ -12,7 +13,7 @@ const PAGE = 50;
  */
 function showInstance({ instance, businessKey, correlationKey }) {
   const other = businessKey && correlationKey !== businessKey && correlationKey;
-  return [orderLink(instance, businessKey || correlationKey), other && el("span", { class: "quiet aside" }, " ", other)];
+  return [orderLink(instance, businessKey || correlationKey), other && el("span", { class: "quiet aside" }, " ", keyText(other))];
 }
 
 /**
@@ -33,7 +34,10 @@ function showWaits(label, waits) {
 }
 
 /** @param {Wait} wait */
-export function deadline({ expectedBy, overdue, optional }) {
+export function deadline({ expectedBy, overdue, optional, nullKey }) {
+  if (nullKey) {
+    return el("span", { class: "alarm" }, "Null key: no message can match. The variable was null or empty when the instance began to wait.");
+  }
   if (!expectedBy) {
     return optional ? "Optional" : "No deadline";
   }

@@ -19,6 +19,7 @@ class InstanceResourceTest {
                 "Bill it",
                 null,
                 "java.lang.NumberFormatException",
+                "Wrapper of DE89",
                 "For input string: DE89 3704");
         Timeline timeline = new Timeline(List.of(), List.of(), List.of(), List.of(), List.of(), true, List.of(job));
 

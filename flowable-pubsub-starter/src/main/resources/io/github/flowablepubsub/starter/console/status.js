@@ -1,0 +1,30 @@
+/** The words for an instance's status. */
+import { time } from "./page.js";
+
+/** The label of each status, and the verb that says it. */
+const STATUSES = {
+  RUNNING: ["Running", "is running"],
+  SUSPENDED: ["Suspended", "is suspended"],
+  ENDED: ["Ended", "ended"],
+  TERMINATED: ["Terminated", "was terminated"],
+  CANCELLED: ["Cancelled", "was cancelled"],
+};
+
+/** @param {Instance} instance */
+export function statusLabel({ status }) {
+  return STATUSES[status][0];
+}
+
+/** @param {Instance} instance */
+export function statusVerb({ status }) {
+  return STATUSES[status][1];
+}
+
+/**
+ * Where an instance stands, to follow its name: "is running, at Approve" or "was cancelled at 12:00:00".
+ * @param {Instance} instance
+ */
+export function showPlace(instance) {
+  const activities = instance.positions.map(({ activity, name = activity }) => name);
+  return [statusVerb(instance), instance.ended && [" at ", time(instance.ended)], activities.length > 0 && `, at ${activities.join(" and ")}`];
+}
