@@ -58,7 +58,18 @@ final class ConsoleBench {
     }
 
     Report measureViews() throws SQLException {
-        measure("overview", () -> {
+        long begin = System.nanoTime();
+        long failed = inbox.failedJobs(20).counts().total();
+        report.row("failed jobs, first request of a node", failed, (System.nanoTime() - begin) / 1_000_000);
+        measure(
+                "overview, failed jobs and suspended instances",
+                () -> inbox.failedJobs(20).counts().total()
+                        + inbox.suspended(10).count());
+        String group = inbox.failedJobs(1).groups().get(0).id();
+        measure(
+                "jobs of a group",
+                () -> inbox.failedJobsOf(group, PAGE).retryable().size());
+        measure("overview, other parts", () -> {
             inbox.groups();
             inbox.sends(10);
             inbox.lastDay();

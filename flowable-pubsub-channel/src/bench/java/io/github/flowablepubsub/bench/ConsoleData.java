@@ -18,8 +18,8 @@ final class ConsoleData {
 
     private static final String EXECUTIONS =
             """
-            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_)
-            select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now()
+            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_, ROOT_PROC_INST_ID_)
+            select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now(), %1$s
             from ACT_RE_PROCDEF d, unnest(array['i', 'e']) kind,
             """
                     .formatted(INSTANCE);
@@ -57,9 +57,26 @@ final class ConsoleData {
               'rueckmeldungen', 'x' || g, 'X-' || g from
             """;
 
+    /** Stack traces of about 10 kB, with ten root causes that each quote their order. */
+    private static final String STACK_TRACES =
+            """
+            insert into ACT_GE_BYTEARRAY (ID_, REV_, NAME_, BYTES_)
+            select 's' || g, 1, 'stacktrace', convert_to(E'org.flowable.common.engine.api.FlowableException: Step failed\\n'
+              || repeat(E'\\tat org.flowable.common.engine.impl.interceptor.CommandContextInterceptor.execute(Interceptor.java:105)\\n', 100)
+              || 'Caused by: java.net.ConnectException: Bank ' || chr(65 + mod(g, 10)::int) || ' refused A-' || g || E'\\n\\t... 90 more\\n', 'UTF8') from
+            """;
+
+    private static final String FAILED_JOBS =
+            """
+            insert into ACT_RU_DEADLETTER_JOB (ID_, REV_, TYPE_, HANDLER_TYPE_, EXECUTION_ID_, PROCESS_INSTANCE_ID_, PROC_DEF_ID_, ELEMENT_ID_, EXCEPTION_STACK_ID_, EXCEPTION_MSG_, CREATE_TIME_)
+            select gen_random_uuid(), 1, 'message', 'async-continuation', %s, %s, d.ID_, 'rechnung', 's' || g, 'Step failed', now()
+            from ACT_RE_PROCDEF d,
+            """
+                    .formatted(TOKEN, INSTANCE);
+
     private ConsoleData() {}
 
-    /** Adds one unfinished message for every ten instances, and one audit entry for every two. */
+    /** Adds one unfinished message for every ten instances, one failed job for every twenty, and one audit entry for every two. */
     static void fill(Db db, int instances, int finished) throws SQLException {
         String series = db.series(1, instances);
         db.sql(
@@ -70,6 +87,8 @@ final class ConsoleData {
                 UNFINISHED + db.series(1, instances / 10),
                 FINISHED + db.series(1, finished),
                 AUDIT + db.series(1, Math.max(1000, instances / 2)),
+                STACK_TRACES + db.series(1, instances / 20),
+                FAILED_JOBS + db.series(1, instances / 20),
                 "vacuum analyze");
     }
 
