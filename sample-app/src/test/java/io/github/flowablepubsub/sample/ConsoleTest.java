@@ -493,7 +493,8 @@ class ConsoleTest {
             assertThat(browser.run("return import('./api.js').then(api => api.post('" + path
                             + "', {why: 'x'})).catch(error => error.message)"))
                     .asString()
-                    .contains("write-roles");
+                    .contains("Ask your administrator", "write-roles")
+                    .doesNotContain("Set that property");
         }
         assertThat(inbox().get(row).orElseThrow().state()).isEqualTo(MessageState.PARKED);
     }

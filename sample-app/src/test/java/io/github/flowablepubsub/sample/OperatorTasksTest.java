@@ -296,7 +296,7 @@ class OperatorTasksTest {
         assertThat(sees("then it is parked.*Waiting with a similar key.*SO-1005.*At Await payment"))
                 .doesNotContain("SO-1015");
         isAccessible("message");
-        browser.picture("console-similar", 430);
+        browser.picture("console-similar", 460);
         press("Edit to SO-1005");
         press("Preview");
         sees("Matches SO-1005 at Await payment");
@@ -397,10 +397,15 @@ class OperatorTasksTest {
         }
         isAccessible("messages");
         browser.picture("console-messages", 480);
+        browser.run("document.querySelector('[aria-label=\"Select SO-2003\"]').focus()");
+        browser.enter("Go to the actions");
+        assertThat(browser.run("return document.activeElement.textContent")).isEqualTo("Retry 2 selected");
         press("Retry 2 selected");
         sees("Retry 2 selected messages\\?.*2 messages orderChanged");
         confirm("changes");
         sees("2 messages were retried");
+        assertThat(browser.run("return document.activeElement.parentElement.id"))
+                .isEqualTo("news");
         assertThat(inbox.audit(Long.MAX_VALUE, 100))
                 .filteredOn(entry -> "changes".equals(entry.why()))
                 .extracting(entry -> entry.correlationKey())

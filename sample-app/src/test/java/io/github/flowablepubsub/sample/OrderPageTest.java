@@ -262,7 +262,8 @@ class OrderPageTest {
                         "each.cells[0].textContent + ' ' + each.cells[1].textContent"))
                 .containsExactly("Order fulfilment SO-1001", "Shipping called by Order fulfilment SO-1001");
         Accessibility.check(browser);
-        browser.picture("console-order", 925);
+        browser.picture("console-order", 1000);
+        browser.wholePictures("order");
     }
 
     @Test
@@ -355,14 +356,17 @@ class OrderPageTest {
 
         assertThat(open("SO-1005"))
                 .contains("Not known whether carrierRequested was published from Shipping at Book the carrier")
-                .contains("Called process Shipping ended")
+                .contains("Called process Shipping was cancelled")
                 .doesNotContain("Sent ", "Order fulfilment ended");
-        assertThat(badges()).containsExactly("refund: 1 waiting");
+        assertThat(badges())
+                .contains("refund: 1 waiting", "paid: interrupted", "ship: interrupted")
+                .noneMatch(badge -> badge.startsWith("late"));
+        browser.wholePictures("interrupted");
         assertThat(shapes(".taken")).contains("cancelled", "cancelled-refund").doesNotContain("late", "paid");
         browser.click(By.cssSelector(".calls a"));
-        drawn("Shipping \\(ended\\), called by Order fulfilment");
+        drawn("Shipping \\(cancelled\\), called by Order fulfilment");
         assertThat(shapes(".taken")).contains("needed-book").doesNotContain("book", "shipped");
-        assertThat(badges()).isEmpty();
+        assertThat(badges()).containsExactly("book: interrupted");
     }
 
     @Test
@@ -442,9 +446,7 @@ class OrderPageTest {
                 .allMatch(url -> url.contains("127.0.0.1"))
                 .filteredOn(url -> url.endsWith("/pubsubinbox/bpmn-visualization.js"))
                 .hasSize(1);
-        assertThat(browser.run("return blocked.join()"))
-                .as("only the library's test for an HTML parser, which it does without")
-                .isEqualTo("trusted-types-sink");
+        assertThat(browser.run("return blocked.join()")).isEqualTo("");
 
         for (Timeline.Instance instance : order.instances()) {
             assertThat(call("get('/instances/progress?q=" + instance.id() + "')"))

@@ -82,6 +82,11 @@ public final class Browser implements AutoCloseable {
         driver.get(url);
     }
 
+    /** Deletes the page's cookies, which ends its login. */
+    public void deleteCookies() {
+        driver.manage().deleteAllCookies();
+    }
+
     /** Types into a field. */
     public void type(By field, String text) {
         wait.until(ExpectedConditions.elementToBeClickable(field)).sendKeys(text);
@@ -154,7 +159,7 @@ public final class Browser implements AutoCloseable {
     /** Saves the whole page at phone and desktop width under {@code target/pictures}, to review its layout. */
     public void wholePictures(String name) throws IOException {
         Path folder = Files.createDirectories(Path.of("target", "pictures"));
-        for (int width : List.of(375, 1280)) {
+        for (int width : List.of(390, 1366)) {
             look(width, "light");
             Object picture = driver.executeCdpCommand("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
                     .get("data");

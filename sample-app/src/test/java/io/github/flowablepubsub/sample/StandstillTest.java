@@ -1,0 +1,417 @@
+package io.github.flowablepubsub.sample;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.sample.browser.Accessibility;
+import io.github.flowablepubsub.sample.browser.Browser;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.awaitility.core.ConditionFactory;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.TaskService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Parcel returns that stand still for each reason: what their page says first, and what the overview says. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
+@Tag("once")
+class StandstillTest {
+
+    private static final String NOTHING = "Nothing is overdue, failing, parked, paused or suspended";
+
+    private static final String MODEL =
+            """
+            <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:flowable="http://flowable.org/bpmn" targetNamespace="shop">
+              <process id="return" name="Parcel return">
+                <startEvent id="start"/>
+                <userTask id="approve" name="Approve"/>
+                <intermediateCatchEvent id="parcel" name="Await parcel"><extensionElements>
+                  <flowable:eventType>parcelReceived</flowable:eventType>
+                  <flowable:eventCorrelationParameter name="rma" value="${rma}"/>
+                </extensionElements></intermediateCatchEvent>
+                <serviceTask id="inspect" flowable:delegateExpression="${step}"/>
+                <serviceTask id="refund" name="Refund" flowable:async="true" flowable:delegateExpression="${step}"><extensionElements>
+                  <flowable:failedJobRetryTimeCycle>R1/PT1H</flowable:failedJobRetryTimeCycle>
+                </extensionElements></serviceTask>
+                <serviceTask id="notify" flowable:type="send-event"><extensionElements>
+                  <flowable:eventType>refunded</flowable:eventType>
+                  <flowable:channelKey>customers</flowable:channelKey>
+                  <flowable:eventInParameter source="${rma}" target="rma"/>
+                  <flowable:failedJobRetryTimeCycle>R1/PT1H</flowable:failedJobRetryTimeCycle>
+                </extensionElements></serviceTask>
+                <intermediateCatchEvent id="objection" name="Objection period">
+                  <timerEventDefinition><timeDuration>P14D</timeDuration></timerEventDefinition>
+                </intermediateCatchEvent>
+                <sequenceFlow sourceRef="start" targetRef="approve"/>
+                <sequenceFlow sourceRef="approve" targetRef="parcel"/>
+                <sequenceFlow sourceRef="parcel" targetRef="inspect"/>
+                <sequenceFlow sourceRef="inspect" targetRef="refund"/>
+                <sequenceFlow sourceRef="refund" targetRef="notify"/>
+                <sequenceFlow sourceRef="notify" targetRef="objection"/>
+              </process>
+            </definitions>
+            """;
+
+    /** The activity that fails, by order. */
+    private final Map<String, String> failing = new ConcurrentHashMap<>();
+
+    private ConfigurableApplicationContext app;
+    private PubSubInboxService inbox;
+    private PubSubServer server;
+    private RuntimeService runtime;
+    private Browser browser;
+    private String page;
+    private int visits;
+
+    @BeforeAll
+    void start() {
+        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
+        JavaDelegate step = execution -> {
+            String order = execution.getVariable("rma", String.class);
+            if (execution.getCurrentActivityId().equals(failing.get(order))) {
+                throw new IllegalStateException("Wrapper text", new ConnectException("The bank refused " + order));
+            }
+        };
+        app = SampleApplication.builder()
+                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(beans -> {
+                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner");
+                    beans.registerSingleton("step", step);
+                }))
+                .run(
+                        "--spring.datasource.url=jdbc:h2:mem:standstill;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
+                        "--flowable.eventregistry.deploy-resources=false",
+                        "--flowable.check-process-definitions=false",
+                        "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
+                        "--flowable.pubsub.relay.sweep-interval=300ms",
+                        "--flowable.pubsub.admin.show-payload=true",
+                        "--sample.user=erika",
+                        "--sample.password=geheim");
+        inbox = app.getBean(PubSubInboxService.class);
+        server = app.getBean(PubSubServer.class);
+        runtime = app.getBean(RuntimeService.class);
+        deployReturns();
+        browser = Browser.start();
+        page = "http://erika:geheim@" + host() + "/actuator/pubsubinbox/console";
+        browser.open(page);
+    }
+
+    private String host() {
+        return "127.0.0.1:" + app.getEnvironment().getProperty("local.server.port");
+    }
+
+    private void deployReturns() {
+        server.createTopic("parcels");
+        server.createSubscription("parcels-sub", "parcels");
+        String event =
+                "{\"key\": \"%s\", \"payload\": [{\"name\": \"rma\", \"type\": \"string\", \"correlationParameter\": true}]}";
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("parcelReceived.event", event.formatted("parcelReceived"))
+                .addString("refunded.event", event.formatted("refunded"))
+                .addString(
+                        "orderUpdates.channel",
+                        """
+                        {"key": "orderUpdates", "channelType": "inbound", "type": "pubsub", "subscription": "parcels-sub",
+                         "channelEventKeyDetection": {"fixedValue": "parcelReceived"}, "policy": {"expectWithin": "P1D"}}
+                        """)
+                .addString(
+                        "customers.channel",
+                        """
+                        {"key": "customers", "channelType": "outbound", "type": "pubsub", "topic": "customers"}
+                        """)
+                .addString("return.bpmn20.xml", MODEL)
+                .deploy();
+        soon().until(() -> inbox.inboundChannels().contains(new ChannelId("orderUpdates", "")));
+    }
+
+    @AfterAll
+    void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (app != null) {
+            app.close();
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(60));
+    }
+
+    private String startReturn(String order) {
+        return runtime.startProcessInstanceByKey("return", Map.of("rma", order)).getId();
+    }
+
+    private String approve(String instance) {
+        TaskService tasks = app.getBean(TaskService.class);
+        tasks.complete(tasks.createTaskQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId());
+        return instance;
+    }
+
+    private InboxMessage parcel(String order, Predicate<InboxMessage> condition) {
+        String id = server.publish("parcels", "{\"rma\": \"" + order + "\"}");
+        InboxFilter filter =
+                new InboxFilter(List.of(MessageState.values()), null, null, null, null, null, id, null, null);
+        return soon().until(() -> inbox.find(filter, 0, 1).messages(), found -> found.stream()
+                        .anyMatch(condition))
+                .get(0);
+    }
+
+    private InboxMessage parcel(String order, MessageState state) {
+        return parcel(order, message -> message.state() == state);
+    }
+
+    /** Shows a view anew, without loading the page. */
+    private String open(String view, String regex) throws IOException {
+        browser.run("document.querySelector('main').replaceChildren(); location.hash = '" + view
+                + (view.isEmpty() ? "/overview" + ++visits : (view.contains("?") ? "&" : "?") + "visit=" + ++visits)
+                + "'");
+        browser.textWith(regex);
+        soon().until(() -> browser.run("return document.querySelector('[aria-busy]')") == null);
+        return browser.textWith(regex);
+    }
+
+    private String firstSentence(String order) throws IOException {
+        open("/search?q=" + order, "Timeline");
+        return String.valueOf(browser.run("return document.querySelector('h2 + * > p').textContent"));
+    }
+
+    private String verdict() throws IOException {
+        open("", "Inbound channels");
+        return String.valueOf(browser.run("return document.querySelector('h2').textContent"));
+    }
+
+    private void pressAndConfirm(String selector, String result) throws IOException {
+        browser.click(By.cssSelector(selector));
+        browser.click(By.cssSelector("dialog button.main"));
+        browser.textWith(result);
+    }
+
+    @Test
+    @Order(1)
+    void eachCauseGoesBeforeThoseBelowIt() throws IOException {
+        String instance = startReturn("RMA-1001");
+        assertThat(firstSentence("RMA-1001")).isEqualTo("This order waits for the user task “Approve”.");
+        approve(instance);
+        assertThat(firstSentence("RMA-1001")).isEqualTo("This order waits for the message parcelReceived.");
+        assertThat(verdict()).isEqualTo(NOTHING);
+
+        JdbcTemplate database = app.getBean(JdbcTemplate.class);
+        database.update("update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(day, -2, CREATED_)");
+        assertThat(firstSentence("RMA-1001")).startsWith("The message parcelReceived has been overdue since ");
+        assertThat(verdict()).isEqualTo("1 overdue instance");
+
+        runtime.suspendProcessInstanceById(instance);
+        assertThat(firstSentence("RMA-1001")).isEqualTo("Parcel return is suspended.");
+        assertThat(browser.textWith("Suspended")).doesNotContain("Running");
+        assertThat(verdict()).isEqualTo("1 suspended instance, 1 overdue instance");
+
+        inbox.pause(new ChannelId("orderUpdates", ""), ChannelPause.Scope.DELIVERY, "kermit", "maintenance");
+        assertThat(verdict()).startsWith("1 paused channel, ");
+        browser.wholePictures("overview-paused");
+        InboxMessage held = parcel("RMA-1001", MessageState.OPEN);
+        assertThat(firstSentence("RMA-1001"))
+                .isEqualTo("The channel orderUpdates is paused, so the message parcelReceived is not delivered.");
+        browser.wholePictures("order-paused");
+
+        browser.click(By.cssSelector(".timeline a[href$='#/" + held.id() + "']"));
+        browser.click(By.xpath("//button[text()='Park']"));
+        browser.type(By.name("why"), "check the parcel\n");
+        browser.textWith("The message was parked");
+        assertThat(firstSentence("RMA-1001")).isEqualTo("The message parcelReceived has arrived, but is parked.");
+        assertThat(verdict()).startsWith("1 parked message, ");
+        pressAndConfirm("#notices button", "The channel was resumed");
+
+        runtime.activateProcessInstanceById(instance);
+        failing.put("RMA-1001", "inspect");
+        inbox.retry(inbox.get(held.id()).orElseThrow().seen(), "erika");
+        soon().until(() ->
+                "PROCESS_FAILED".equals(inbox.get(held.id()).orElseThrow().reason()));
+        assertThat(firstSentence("RMA-1001"))
+                .isEqualTo("The message parcelReceived has arrived, but its delivery fails.");
+        browser.wholePictures("order-failing");
+        assertThat(verdict()).startsWith("1 failing message, ");
+
+        failing.put("RMA-1001", "refund");
+        soon().until(() -> inbox.failedJobs(1).counts().deadLettered() == 1);
+        assertThat(verdict()).isEqualTo("1 failed job");
+        assertThat(firstSentence("RMA-1001")).isEqualTo("The step “Refund” has failed, and is out of retries.");
+        Accessibility.check(browser);
+
+        failing.remove("RMA-1001");
+        pressAndConfirm(".diagnosis button", "The job was retried");
+        soon().until(() -> inbox.sends(1).channels().get(0).deadLettered() == 1);
+        assertThat(verdict()).isEqualTo("1 failed send");
+        assertThat(firstSentence("RMA-1001"))
+                .isEqualTo("Sending refunded to customers has failed, and is out of retries.");
+
+        server.createTopic("customers");
+        pressAndConfirm(".diagnosis button", "The send was retried");
+        soon().until(() -> inbox.sends(1).unsent().isEmpty());
+        assertThat(firstSentence("RMA-1001")).startsWith("This order waits for the timer “Objection period” until ");
+        assertThat(verdict()).isEqualTo(NOTHING);
+
+        runtime.deleteProcessInstance(instance, "withdrawn");
+        assertThat(firstSentence("RMA-1001")).startsWith("Parcel return was cancelled at ");
+        assertThat(browser.textWith("Interrupted: Objection period")).doesNotContain("Ended");
+    }
+
+    @Test
+    @Order(2)
+    void failedJobsAreOneGroup_whichIsReportedAndRetried() throws IOException {
+        for (String order : List.of("RMA-2001", "RMA-2002", "RMA-2003")) {
+            failing.put(order, "refund");
+            approve(startReturn(order));
+            parcel(order, MessageState.DONE);
+        }
+        MeterRegistry meters = app.getBean(MeterRegistry.class);
+        soon().until(() -> meters.get("flowable.pubsub.jobs.failed")
+                        .tag("state", "DEAD_LETTERED")
+                        .gauge()
+                        .value()
+                == 3);
+        try (InputStream health =
+                URI.create(app.getBean(Surroundings.class).healthUrl()).toURL().openStream()) {
+            assertThat(new String(health.readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("\"failedJobs\":{\"failing\":0,\"deadLettered\":3}", "3 dead-lettered jobs")
+                    .doesNotContain("DOWN", "The bank");
+        }
+
+        assertThat(open("", "3 failed jobs.*3 dead-lettered at Refund in Parcel return"))
+                .contains("The bank refused RMA-2001 java.net.ConnectException")
+                .doesNotContain("Wrapper text");
+        browser.look(1280, "light");
+        browser.picture("console-jobs", 300);
+        browser.click(By.tagName("summary"));
+        browser.textWith("Dead-lettered Refund in RMA-2003");
+        browser.wholePictures("overview-jobs");
+        Accessibility.check(browser);
+
+        failing.clear();
+        pressAndConfirm("details li:last-child button", "The job was retried.*2 failed jobs");
+        pressAndConfirm("[aria-label='Retry all: Refund in Parcel return']", "2 jobs were retried");
+        soon().until(() -> inbox.failedJobs(1).counts().total() == 0);
+        open("/audit", "erika retried 2 jobs");
+    }
+
+    @Test
+    @Order(3)
+    void anEarlyMessageIsNotOfferedToItsNeighbours_andAnEditToOneIsWarnedOf() throws IOException {
+        approve(startReturn("RMA-1025"));
+        startReturn("RMA-1125");
+        long early = parcel("RMA-1125", MessageState.WAITING).id();
+
+        assertThat(open("/" + early, "RMA-1125 has an instance of its own.*Parcel return is running, at Approve"))
+                .doesNotContain("RMA-1025", "Edit to this key");
+        browser.wholePictures("message-early");
+        browser.click(By.xpath("//button[text()='Edit and retry']"));
+        browser.type(By.name("payload"), Keys.chord(Keys.CONTROL, "a") + "{\"rma\": \"RMA-1025\"}");
+        browser.click(By.xpath("//button[text()='Preview']"));
+        browser.textWith("This edit takes the message from RMA-1125 to RMA-1025");
+        browser.wholePictures("edit-warning");
+        browser.type(By.name("why"), "wrong label\n");
+        browser.textWith("The message was edited and retried");
+
+        open("/search?q=RMA-1125", "erika edited a message of this key to another key: wrong label .*new key RMA-1025");
+        open("/search?q=RMA-1025", "erika edited and retried the message: wrong label .*key RMA-1125");
+    }
+
+    @Test
+    @Order(4)
+    void whitespaceAroundAKeyIsShown_andTheTrimmedKeyIsSuggested() throws IOException {
+        approve(startReturn("RMA-1021"));
+        long padded = parcel("RMA-1021 ", MessageState.WAITING).id();
+        parcel("RMA-" + "0123456789".repeat(15), MessageState.WAITING);
+
+        for (String view : List.of("/search?q=RMA-1021", "/messages")) {
+            assertThat(open(view, "RMA-1021␣")).doesNotContain("RMA-1021#");
+        }
+        browser.wholePictures("messages-long-key");
+        assertThat(browser.run("return document.querySelector('nav [aria-current]').textContent"))
+                .isEqualTo("Messages");
+        assertThat(open("/" + padded, "RMA-1021␣.*Waiting with a similar key")).doesNotContain("RMA-1021#");
+        browser.wholePictures("message-whitespace");
+        browser.click(By.cssSelector("[aria-label='Edit to RMA-1021']"));
+        browser.click(By.xpath("//button[text()='Preview']"));
+
+        assertThat(browser.textWith("Matches RMA-1021 at Await parcel")).doesNotContain("This edit takes");
+        browser.click(By.xpath("//button[text()='Cancel']"));
+    }
+
+    @Test
+    @Order(5)
+    void aSearchSaysWhatItHasLeftOut() throws IOException {
+        for (int i = 10; i <= 30; i++) {
+            runtime.startProcessInstanceByKey("return", "Shop-" + i, Map.of("rma", "S" + i));
+        }
+
+        open("/search?q=Shop-", "More keys have this prefix than these 20");
+        browser.wholePictures("search-prefix");
+        browser.open(page + "/#/search?q=1021");
+        assertThat(browser.textWith("no key is “1021” or begins with it.*does not look inside keys"))
+                .contains("Times in ")
+                .doesNotContain("deduplication");
+    }
+
+    /** Runs the commands of the manual in a shell, against the sample's CSRF protection. */
+    @Test
+    @Order(6)
+    void theCommandsOfTheManualWork(@TempDir Path folder) throws Exception {
+        InboxMessage message = parcel("4711", MessageState.WAITING);
+        String commands = Manual.snippet("operations.md", "sh: http")
+                .replace("localhost:8080", host())
+                .replace("-u erika", "-u erika:geheim")
+                .replaceAll("inbox/1\\b", "inbox/" + message.id());
+
+        Process shell = new ProcessBuilder("sh", "-ec", commands)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(shell.waitFor()).as(output).isZero();
+        assertThat(output)
+                .contains("\"groups\"", message.messageId(), "\"explanation\"", "\"result\":\"done\"", "\"done\":0")
+                .doesNotContain("Forbidden", "allowed:");
+        assertThat(inbox.audit(Long.MAX_VALUE, 10))
+                .anyMatch(entry -> message.messageId().equals(entry.messageId()) && "erika".equals(entry.actor()));
+    }
+}
