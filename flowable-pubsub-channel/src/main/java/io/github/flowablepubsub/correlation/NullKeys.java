@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
 import org.flowable.cmmn.model.PlanItemDefinition;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
 import org.flowable.common.engine.api.delegate.event.FlowableEntityEvent;
@@ -39,7 +41,7 @@ public final class NullKeys extends AbstractFlowableEventListener {
      *
      * @param parameters the correlation values as written, by name
      */
-    private record Element(String definitionId, String id, Map<String, String> parameters) {}
+    private record Element(String definitionKey, String id, Map<String, String> parameters) {}
 
     private final Predicate<String> comesFromPubSub;
     private final LogLimit<Element> warned = LogLimit.once();
@@ -92,7 +94,7 @@ public final class NullKeys extends AbstractFlowableEventListener {
                             + " process needs an in parameter. Further instances at this element are not logged",
                     Receivers.instance(subscription),
                     Texts.printable(element.id()),
-                    Texts.printable(element.definitionId()),
+                    Texts.printable(element.definitionKey()),
                     Texts.printable(subscription.getEventType()),
                     Texts.printable(String.join(
                             ", ",
@@ -107,8 +109,8 @@ public final class NullKeys extends AbstractFlowableEventListener {
         if (definition == null || subscription.getActivityId() == null) {
             return null;
         }
-        FlowElement element =
-                ProcessDefinitionUtil.getProcess(definition).getFlowElement(subscription.getActivityId(), true);
+        Process process = ProcessDefinitionUtil.getProcess(definition);
+        FlowElement element = process.getFlowElement(subscription.getActivityId(), true);
         if (element == null) {
             return null;
         }
@@ -118,7 +120,7 @@ public final class NullKeys extends AbstractFlowableEventListener {
                 .getOrDefault(tag, List.of())
                 .forEach(each ->
                         put(parameters, each.getAttributeValue(null, "name"), each.getAttributeValue(null, "value")));
-        return new Element(definition, element.getId(), parameters);
+        return new Element(process.getId(), element.getId(), parameters);
     }
 
     private static void put(Map<String, String> parameters, @Nullable String name, @Nullable String value) {
@@ -147,7 +149,8 @@ public final class NullKeys extends AbstractFlowableEventListener {
                     .getOrDefault(PARAMETER, List.of())
                     .forEach(each -> put(
                             parameters, each.getAttributeValue(null, "name"), each.getAttributeValue(null, "value")));
-            return new Element(item.getCaseDefinitionId(), listener.getId(), parameters);
+            return new Element(
+                    CaseDefinitionUtil.getCase(item.getCaseDefinitionId()).getId(), listener.getId(), parameters);
         }
     }
 }

@@ -1,0 +1,124 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
+import static io.github.flowablepubsub.modelcheck.Snippets.flows;
+import static io.github.flowablepubsub.modelcheck.Snippets.order;
+import static io.github.flowablepubsub.modelcheck.Snippets.process;
+import static io.github.flowablepubsub.modelcheck.Snippets.receives;
+import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.CaseLab;
+import io.github.flowablepubsub.lab.LogLines;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.flowable.engine.RuntimeService;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** An instance that subscribes with a null key is logged, once per element. */
+class NullKeysTest extends SharedShop {
+
+    private final LogLines log = new LogLines();
+
+    @BeforeAll
+    static void startPlugin() {
+        shop.node.pubsub.start();
+    }
+
+    @AfterEach
+    void closeLog() {
+        log.close();
+    }
+
+    private List<String> warnings() {
+        return log.all().stream()
+                .filter(line -> line.startsWith("WARN") && line.contains("null correlation key"))
+                .toList();
+    }
+
+    private static void start(String process, String orderId) {
+        shop.node
+                .engine
+                .getRuntimeService()
+                .startProcessInstanceByKey(process, Collections.singletonMap("orderId", orderId));
+    }
+
+    @Test
+    void aCalledProcessThatWasNotGivenTheVariableIsLoggedOnce() {
+        String call = "<startEvent id='start'/><callActivity id='call' calledElement='order'><extensionElements>"
+                + "<flowable:in source='orderID' target='orderId'/></extensionElements></callActivity>";
+        shop.deploy(
+                fixed("paid", ""),
+                event("paid"),
+                order(waitFor("wait") + flows("start wait")),
+                process("caller", call + flows("start call")));
+        start("order", "SO-1");
+        assertThat(warnings()).isEmpty();
+
+        start("caller", "SO-2");
+        start("caller", "SO-3");
+        assertThat(warnings()).singleElement().asString().contains("at wait in order ", "${orderId}");
+    }
+
+    @Test
+    void movingTheTokenToItsOwnElementRepairsTheKey() {
+        shop.deploy(
+                fixed("paid", ""),
+                event("paid"),
+                process("repair", "<startEvent id='start'/>" + waitFor("wait") + flows("start wait")));
+        start("repair", null);
+        RuntimeService runtime = shop.node.engine.getRuntimeService();
+        EventSubscription before = runtime.createEventSubscriptionQuery().singleResult();
+
+        runtime.setVariable(before.getProcessInstanceId(), "orderId", "SO-1");
+        runtime.createChangeActivityStateBuilder()
+                .processInstanceId(before.getProcessInstanceId())
+                .moveActivityIdTo("wait", "wait")
+                .changeState();
+
+        assertThat(runtime.createEventSubscriptionQuery().singleResult().getConfiguration())
+                .isEqualTo(shop.registry().getEventRegistry().generateKey(Map.of("orderId", "SO-1")));
+    }
+
+    @Test
+    void eachElementIsLoggedUnlessItsEventComesFromElsewhere() {
+        String waits = waitFor("left") + "<userTask id='work'/><boundaryEvent id='right' attachedToRef='work'>"
+                + receives("paid", BY_ORDER) + "</boundaryEvent>" + waitFor("other", "shipped", BY_ORDER);
+        shop.deploy(
+                fixed("paid", ""),
+                event("paid"),
+                event("shipped"),
+                order(waits + flows("start left", "start work", "start other")));
+        start("order", "");
+
+        assertThat(warnings()).hasSize(2).noneMatch(line -> line.contains("shipped"));
+    }
+
+    @Test
+    @EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+    void aCaseIsLogged() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            lab.node.deployEvents(Map.of("paid.event", event("paid"), "in.channel", fixed("paid", "")));
+            lab.deployCase(
+                    """
+                    <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" xmlns:flowable="http://flowable.org/cmmn" targetNamespace="shop">
+                      <case id="claim"><casePlanModel id="plan">
+                        <planItem id="item" definitionRef="wait"/><eventListener id="wait">%s</eventListener>
+                      </casePlanModel></case>
+                    </definitions>"""
+                            .formatted(receives("paid", Snippets.correlation("orderId", "${auftragId}"))));
+            lab.startCase("claim", "SO-1");
+            assertThat(warnings()).isEmpty();
+
+            lab.startCase("claim", "");
+            assertThat(warnings()).singleElement().asString().contains("at wait in claim ", "${auftragId}");
+        }
+    }
+}
