@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.github.flowablepubsub.modelcheck.Outlook.Wait;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,7 @@ final class BpmnRivals {
     private final Process process;
     private final Map<FlowNode, Receiver> receivers;
     private final Map<FlowNode, Wait> waits = new HashMap<>();
+    private final Map<Receiver, Integer> positions = new HashMap<>();
     private final Assignments assignments;
     private final Map<FlowNode, Outlook> outlooks = new HashMap<>();
     private final List<Candidate> candidates = new ArrayList<>();
@@ -69,6 +71,7 @@ final class BpmnRivals {
         this.receivers = receivers;
         Map<FlowNode, WaitKey> keys = new LinkedHashMap<>();
         receivers.forEach((node, receiver) -> {
+            positions.put(receiver, positions.size());
             if (WaitKey.isKnown(receiver)) {
                 keys.put(node, WaitKey.of(receiver));
             }
@@ -85,7 +88,7 @@ final class BpmnRivals {
                         true)));
     }
 
-    /** Returns the pairs in no particular order, possibly with repetitions. */
+    /** Returns the pairs, possibly with repetitions, each with its elements in the order of the model. */
     static List<Rivals> find(Process process, List<FlowNode> nodes, Map<FlowNode, Receiver> receivers) {
         BpmnRivals search = new BpmnRivals(process, receivers);
         return search.waits.isEmpty() ? List.of() : search.find(nodes);
@@ -123,8 +126,10 @@ final class BpmnRivals {
         if (!process.getEventListeners().isEmpty()) { // they may run at any step
             changes |= Assignments.ANY;
         }
-        return new Rivals(
-                pair.one.receiver(), pair.other.receiver(), pair.certain && (pair.one.affectedBy() & changes) == 0);
+        List<Receiver> both = Stream.of(pair.one.receiver(), pair.other.receiver())
+                .sorted(Comparator.comparingInt(receiver -> positions.getOrDefault(receiver, 0)))
+                .toList();
+        return new Rivals(both.get(0), both.get(1), pair.certain && (pair.one.affectedBy() & changes) == 0);
     }
 
     private void addBeside(FlowNode node, long changes) {

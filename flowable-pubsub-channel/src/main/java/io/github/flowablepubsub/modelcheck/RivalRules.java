@@ -6,8 +6,8 @@ import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.modelcheck.Receiver.Role;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,14 +33,10 @@ record RivalRules(Deployed deployed) {
                         .flatMap(start -> acrossModels(start, elements))));
     }
 
-    /** Reports each pair at its element that comes first in the model, and each element once. */
+    /** Reports each element once, with a certain rival if it has one. */
     private Stream<Problem> ambiguous(Model model) {
-        Map<Receiver, Integer> positions = new HashMap<>();
-        model.receivers().forEach(receiver -> positions.put(receiver, positions.size()));
-        Comparator<Receiver> inModel = Comparator.comparingInt(receiver -> positions.getOrDefault(receiver, 0));
-        Map<Receiver, Rivals> byFirst = new TreeMap<>(inModel);
+        Map<Receiver, Rivals> byFirst = new LinkedHashMap<>();
         Stream.concat(model.rivals().stream(), withStartEvents(model))
-                .map(pair -> inModel.compare(pair.first(), pair.second()) <= 0 ? pair : pair.swapped())
                 .forEach(pair -> byFirst.merge(
                         pair.first(), pair, (one, other) -> other.certain() && !one.certain() ? other : one));
         return byFirst.values().stream()

@@ -3,12 +3,8 @@ package io.github.flowablepubsub.modelcheck;
 /**
  * Two subscriptions of one definition that match the same message.
  *
+ * @param first the element at which the pair is reported
  * @param second equal to the first if several tokens wait at one element
  * @param certain whether the model proves that both exist together, with the same values
  */
-record Rivals(Receiver first, Receiver second, boolean certain) {
-
-    Rivals swapped() {
-        return new Rivals(/* first= */ second, /* second= */ first, certain);
-    }
-}
+record Rivals(Receiver first, Receiver second, boolean certain) {}

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.modelcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Plays generated processes with real messages, and holds the check's errors against what happens: whenever a reported
- * element waits beside its rival, its message is parked as {@code AMBIGUOUS}. Hence a model whose elements all get their
+ * element waits beside its rival, its message is parked as {@code AMBIGUOUS}. And a model whose elements all get their
  * messages has no error. {@code -Dmodels.count} and {@code -Dmodels.seed} choose other models.
  */
 @Tag("extended")
@@ -80,10 +81,14 @@ class AmbiguityPropertyTest {
                     }
                 }
             }
-            delivered += errors.isEmpty()
-                            && both.stream().allMatch(play -> play.ambiguous().isEmpty())
-                    ? 1
-                    : 0;
+            if (both.stream().allMatch(play -> play.ambiguous().isEmpty())) {
+                Set<String> waited =
+                        Sets.union(both.get(0).waited(), both.get(1).waited());
+                assertThat(errors)
+                        .as("seed %d: %s", seed, model)
+                        .noneMatch(error -> waited.containsAll(elements(error)));
+                delivered++;
+            }
         }
         assertThat(confirmed).as("errors that came true").isGreaterThan(count / 10);
         assertThat(delivered).as("models whose messages were all delivered").isGreaterThan(count / 10);
