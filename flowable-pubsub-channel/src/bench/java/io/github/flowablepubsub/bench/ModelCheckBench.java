@@ -35,7 +35,8 @@ final class ModelCheckBench {
                             "next check, ms",
                             "Flowable loads the processes, ms",
                             "first check / loading")
-                    .row(first, next, loading, Stats.text("%.2f", (double) first / loading));
+                    .row(first, next, loading, Stats.text("%.2f", (double) first / loading))
+                    .and(LargeModelBench.run(server));
         }
     }
 
