@@ -582,6 +582,7 @@
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
                 <include>**/operations/FailedJob.java</include>
+                <include>**/operations/FailedJobs.java</include>
                 <include>**/operations/Progress.java</include>
                 <include>**/operations/EditPreview.java</include>
                 <include>**/operations/InboxBulk.java</include>
@@ -592,6 +593,7 @@
                 <include>**/operations/RepairResult.java</include>
                 <include>**/operations/RetentionSettings.java</include>
                 <include>**/operations/Sends.java</include>
+                <include>**/operations/SuspendedInstances.java</include>
                 <include>**/operations/TableState.java</include>
                 <include>**/operations/Timeline.java</include>
                 <include>**/operations/Waits.java</include>
