@@ -33,8 +33,8 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2 # .ci/run installs MySQL with it
-        if: startsWith(matrix.stage, 'flowable-')
+      - uses: mamba-org/setup-micromamba@v2 # MySQL is installed with it
+        if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'lines'
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends prometheus
         if: startsWith(matrix.stage, 'flowable-')
       - run: .ci/run ${{ matrix.stage }}
