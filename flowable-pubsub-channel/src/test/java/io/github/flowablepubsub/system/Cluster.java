@@ -65,6 +65,7 @@ final class Cluster implements AutoCloseable {
             // With two attempts, an outage that uses them up soon shows as a dead-lettered send.
             engine.setAsyncExecutorNumberOfRetries(2);
             engine.setAsyncFailedJobWaitTime(0);
+            engine.setJobProcessors(List.of(job -> outbox.beforeJob(job)));
             AsyncJobExecutorConfiguration jobs = engine.getAsyncExecutorConfiguration();
             jobs.setDefaultTimerJobAcquireWaitTime(SWEEP_INTERVAL.multipliedBy(2));
             jobs.setDefaultAsyncJobAcquireWaitTime(SWEEP_INTERVAL.multipliedBy(2));

@@ -6,12 +6,16 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.server.FaultyPubSub;
 import io.grpc.Status;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
+import org.flowable.job.service.JobProcessorContext;
 
 /**
  * The sending side of the cluster: each order sends two events, one after the other. Its invariant is that each event arrives, and that
@@ -26,11 +30,13 @@ final class Outbox {
     enum Fault {
         UNAVAILABLE,
         QUOTA,
-        LOST_CONFIRMATIONS
+        LOST_CONFIRMATIONS,
+        DISK_FULL
     }
 
     private final FaultyPubSub pubSub;
     private final List<String> orders = new ArrayList<>();
+    private volatile boolean diskFull;
 
     Outbox(FaultyPubSub pubSub, Node node) {
         this.pubSub = pubSub;
@@ -55,10 +61,21 @@ final class Outbox {
             case UNAVAILABLE -> pubSub.refuse(NAME, Status.UNAVAILABLE);
             case QUOTA -> pubSub.refuse(NAME, Status.RESOURCE_EXHAUSTED);
             case LOST_CONFIRMATIONS -> pubSub.loseConfirmations(NAME, () -> true);
+            case DISK_FULL -> diskFull = true;
+        }
+    }
+
+    /** Fails the transaction of a send job while the disk is full. */
+    void beforeJob(JobProcessorContext job) {
+        if (diskFull
+                && job.isInPhase(JobProcessorContext.Phase.BEFORE_EXECUTE)
+                && AsyncSendEventJobHandler.TYPE.equals(job.getJobEntity().getJobHandlerType())) {
+            throw new FlowableException("The send job failed", new SQLException("No space left on device", "53100"));
         }
     }
 
     void heal() {
+        diskFull = false;
         pubSub.heal(NAME);
     }
 

@@ -38,6 +38,7 @@ final class RandomSteps {
             } else if (roll <= 81) {
                 script.add(new Step.Redeploy(channel, dice.node()));
             } else if (roll <= 83) {
+                script.add(new Step.KeepHalfClosedStreams(channel, dice.percent(50)));
                 script.pause();
                 publish();
                 script.resume();

@@ -139,6 +139,14 @@ interface Step {
         }
     }
 
+    /** Sets whether Pub/Sub keeps delivering on a stream that a node has half-closed, as it does at a pause. */
+    record KeepHalfClosedStreams(ChannelSpec channel, boolean keep) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster.server.keepHalfClosedStreams(channel.key(), keep);
+        }
+    }
+
     record Redeploy(ChannelSpec channel, int node) implements Step {
         @Override
         public void playOn(Driver driver) {
