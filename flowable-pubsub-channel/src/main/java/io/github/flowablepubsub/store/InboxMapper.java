@@ -188,11 +188,12 @@ public interface InboxMapper {
      *
      * @param attempts the new number of delivery attempts
      * @param by the operator who requested the change; null if it is automatic
+     * @param elapsed the transaction's age in microseconds, from which H2 tells when the process steps ended
      */
-    int change(Seen seen, int attempts, RowChange change, @Nullable String by);
+    int change(Seen seen, int attempts, RowChange change, @Nullable String by, long elapsed);
 
     /** Does what {@link #change} does for the relay's {@link RowChange#delivered}, at less cost. */
-    int markDelivered(Seen seen, int attempts, Triggered triggered);
+    int markDelivered(Seen seen, int attempts, Triggered triggered, long elapsed);
 
     record Delivered(Long id, String messageId, @Nullable OffsetDateTime finishedAt) {}
 
@@ -202,7 +203,7 @@ public interface InboxMapper {
      */
     List<Delivered> delivered(InboxRow row);
 
-    /** Returns when a message with this row's event and correlation key was last delivered; null if none was. */
+    /** Returns when the last delivery with this row's event and correlation key ended; null if there was none. */
     default @Nullable OffsetDateTime lastDelivery(InboxRow row) {
         List<Delivered> found = row.correlationKey() == null || row.eventKey() == null ? List.of() : delivered(row);
         return found.isEmpty() ? null : found.get(0).finishedAt();

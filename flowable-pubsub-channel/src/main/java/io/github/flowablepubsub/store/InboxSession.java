@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class InboxSession {
 
     private final DbSqlSession session;
     private final ParkedListener listener;
+    private final long begin = System.nanoTime();
 
     InboxSession(DbSqlSession session, ParkedListener listener) {
         this.session = session;
@@ -145,9 +147,10 @@ public final class InboxSession {
             RowChange change,
             @Nullable String by) {
         requireTransition(seen.id(), seen.state(), change.state());
+        long elapsed = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
         int updated = by == null && change.isDelivered()
-                ? inbox().markDelivered(seen, attempts, change.triggered())
-                : inbox().change(seen, attempts, change, by);
+                ? inbox().markDelivered(seen, attempts, change.triggered(), elapsed)
+                : inbox().change(seen, attempts, change, by, elapsed);
         if (updated != 1) {
             return false;
         }

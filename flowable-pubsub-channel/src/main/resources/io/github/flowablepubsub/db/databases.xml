@@ -42,6 +42,14 @@
     <sql id="time" databaseId="postgres">(timestamp with time zone 'epoch' + ${micros} * interval '1 microsecond')</sql>
     <sql id="time" databaseId="mysql">from_unixtime(least(${micros}, 2147483646000000) * 0.000001)</sql>
 
+    <!--
+        The time of this statement. On PostgreSQL and H2, current_timestamp is the start of the transaction. H2 has no
+        other clock, so it adds the parameter "elapsed": the transaction's age in microseconds.
+    -->
+    <sql id="statementTime" databaseId="h2">dateadd(microsecond, cast(#{elapsed} as bigint), current_timestamp(6))</sql>
+    <sql id="statementTime" databaseId="postgres">statement_timestamp()</sql>
+    <sql id="statementTime" databaseId="mysql">current_timestamp(6)</sql>
+
     <!-- The database's current time minus the given microseconds. -->
     <sql id="ago" databaseId="h2"><include refid="pubsub.time"><property name="micros" value="(cast(extract(epoch from current_timestamp(6)) * 1000000 as bigint) - ${micros})"/></include></sql>
     <sql id="ago" databaseId="postgres"><include refid="pubsub.time"><property name="micros" value="(cast(extract(epoch from current_timestamp(6)) * 1000000 as bigint) - ${micros})"/></include></sql>

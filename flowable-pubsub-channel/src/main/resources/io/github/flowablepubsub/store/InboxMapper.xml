@@ -286,13 +286,17 @@
             and coalesce(<include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include>, -1) = #{seen.micros}
     </sql>
 
+    <!--
+        A DONE row keeps the end of its process steps in NEXT_ATTEMPT_, because its successor can't be attempted earlier.
+        On PostgreSQL and H2, FINISHED_AT_ is their start, which puts a delivery before its effects in a timeline.
+    -->
     <update id="change">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
         set STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
             REASON_ = #{change.reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR},
-            NEXT_ATTEMPT_ = coalesce(
+            NEXT_ATTEMPT_ = case when #{change.state} = 'DONE' then <include refid="pubsub.statementTime"/> else coalesce(
                 <include refid="pubsub.instant"><property name="parameter" value="change.nextAttempt"/></include>,
-                NEXT_ATTEMPT_),
+                NEXT_ATTEMPT_) end,
             EXPIRES_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.expiresAt"/></include>,
             FAILED_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.failedSince"/></include>,
             LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR}, LAST_ERROR_),
@@ -310,6 +314,7 @@
     <update id="markDelivered">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
         set STATE_ = 'DONE', ATTEMPTS_ = #{attempts}, FINISHED_AT_ = current_timestamp(6),
+            NEXT_ATTEMPT_ = <include refid="pubsub.statementTime"/>,
             INSTANCE_ID_ = #{triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{triggered.json,javaType=string,jdbcType=VARCHAR},
             REASON_ = null, EXPIRES_AT_ = null, FAILED_SINCE_ = null, WAITING_SINCE_ = null, ALARMED_AT_ = null
@@ -323,7 +328,8 @@
     <sql id="predecessors">
         <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
             select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
-                <include refid="pubsub.micros"><property name="column" value="FINISHED_AT_"/></include> FINISHED_AT_
+                <include refid="pubsub.micros"><property name="column"
+                    value="(case when STATE_ = 'DONE' and NEXT_ATTEMPT_ > FINISHED_AT_ then NEXT_ATTEMPT_ else FINISHED_AT_ end)"/></include> FINISHED_AT_
             from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
             order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
         where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}

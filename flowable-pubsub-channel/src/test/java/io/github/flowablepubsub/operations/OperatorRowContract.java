@@ -156,8 +156,8 @@ public interface OperatorRowContract {
     private int changed(Seen seen) {
         RowChange open = RowChange.open(null, seen.nextAttempt(), null, "e");
         RowChange discard = RowChange.discarded(null, "e");
-        return bench().call(session ->
-                session.inbox().change(seen, 1, open, "erika") + session.inbox().change(seen, 1, discard, "erika"));
+        return bench().call(session -> session.inbox().change(seen, 1, open, "erika", 0)
+                + session.inbox().change(seen, 1, discard, "erika", 0));
     }
 
     @Test

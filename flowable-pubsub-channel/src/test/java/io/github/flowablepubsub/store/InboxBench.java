@@ -122,7 +122,7 @@ public final class InboxBench implements AutoCloseable {
     public static int change(InboxSession session, long id, int attempts, RowChange change) {
         InboxMessage message = Objects.requireNonNull(session.operators().message(id));
         Seen seen = new Seen(id, MessageState.OPEN, attempts, message.nextAttempt());
-        return session.inbox().change(seen, attempts + 1, change, null);
+        return session.inbox().change(seen, attempts + 1, change, null, 0);
     }
 
     public <T> T call(Function<InboxSession, T> work) {

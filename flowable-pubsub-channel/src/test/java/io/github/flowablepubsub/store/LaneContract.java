@@ -110,7 +110,7 @@ interface LaneContract {
                         + " ALARMED_AT_ = RECEIVED_AT_ where CHANNEL_KEY_ = '" + channel.key() + "'");
         Triggered triggered = new Triggered(List.of(new Triggered.Receiver("instance", "activity")));
         InboxRow row = bench().head(channel, "marked");
-        Function<InboxSession, Integer> mark = session -> session.inbox().markDelivered(row.seen(), 1, triggered);
+        Function<InboxSession, Integer> mark = session -> session.inbox().markDelivered(row.seen(), 1, triggered, 0);
 
         assertThat(change(general, 0, RowChange.delivered(triggered))).isEqualTo(1);
         assertThat(bench().call(mark)).isEqualTo(1);

@@ -1,0 +1,49 @@
+package io.github.flowablepubsub.delivery;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Map;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** On H2 and PostgreSQL, {@code current_timestamp} stands still during a transaction. */
+@Tag("database-time")
+@Tag("extended")
+@Tag("once")
+class SlowStepExpiryTest {
+
+    @ParameterizedTest
+    @EnumSource(names = {"H2", "POSTGRES"})
+    void theSuccessorsTimeToLiveCountsFromTheEndOfTheStep(TestDatabase kind) {
+        BillingLab.Gate step = new BillingLab.Gate();
+        try (Lab lab = Lab.start(kind, Map.of("slow", (JavaDelegate) execution -> step.pass()))) {
+            lab.channel("orders", "{\"buffer\": {\"timeToLive\": \"PT1H\"}}");
+            lab.node.deployProcess(Models.chain("order", Models.catchEvent("wait"), Models.service("bill", "slow")));
+            lab.startOrder("order", "A-1");
+            lab.publish("orders", Models.completion("A-1", 1));
+            step.awaitArrivals(1);
+            String successor = lab.publish("orders", Models.completion("A-1", 2));
+            long row = lab.inbox.messageInState(successor, "OPEN").id();
+            // It has queued behind the step for longer than its time to live.
+            lab.inbox.sql("update FLW_PUBSUB_INBOX set RECEIVED_AT_ = RECEIVED_AT_ - interval '2' hour,"
+                    + " NEXT_ATTEMPT_ = NEXT_ATTEMPT_ - interval '2' hour where ID_ = " + row);
+            OffsetDateTime stepEnd =
+                    lab.node.pubsub.inbox().get(row).orElseThrow().now();
+
+            step.open();
+
+            soon().until(() -> lab.database.rows("WAITING") == 1);
+            assertThat(lab.node.pubsub.inbox().get(row).orElseThrow().expiresAt())
+                    .isAfter(stepEnd.plusHours(1).minus(Duration.ofMillis(100)));
+        }
+    }
+}
