@@ -20,10 +20,12 @@ public interface JobPermits {
      */
     default void lockFailed(JobInfo job) {}
 
-    /** Limits the executor's jobs with this handler type. Does nothing before Flowable 7.2, which has no hook for it. */
+    /** Limits the executor's jobs with this handler type. */
     static void install(AbstractAsyncExecutor executor, String handlerType, JobPermits permits) {
         if (FlowableVersion.hasJobObservations()) {
             LimitingObservations.install(executor, handlerType, permits);
+        } else {
+            LimitingRunnables.install(executor, handlerType, permits);
         }
     }
 }

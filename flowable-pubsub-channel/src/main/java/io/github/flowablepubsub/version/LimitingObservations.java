@@ -8,7 +8,7 @@ import org.flowable.job.service.impl.asyncexecutor.JobExecutionObservation;
 import org.flowable.job.service.impl.asyncexecutor.JobExecutionObservationProvider;
 
 /**
- * Applies {@link JobPermits} through the executor's observations, the only hook that knows the job and runs before its
+ * Applies {@link JobPermits} through the executor's observations, which know the job and start before its
  * transaction takes a connection. Flowable before 7.2 can't load this class.
  */
 final class LimitingObservations implements JobExecutionObservationProvider {
