@@ -20,6 +20,12 @@ variable "dead_letter_retention_days" {
   description = "Of a new subscription. No longer than policy.deduplication.window of the channel that reads the dead letters"
 }
 
+variable "avro_schema" {
+  type        = string
+  default     = null
+  description = "The topic's existing Avro schema, as projects/PROJECT/schemas/SCHEMA. The app may fetch its revisions, and a new topic gets it with binary encoding"
+}
+
 variable "subscription" {
   type = string
 }
@@ -48,6 +54,14 @@ resource "google_pubsub_topic" "this" {
   count   = var.create_topic ? 1 : 0
   project = var.project
   name    = var.topic
+
+  dynamic "schema_settings" {
+    for_each = var.avro_schema == null ? [] : [var.avro_schema]
+    content {
+      schema   = schema_settings.value
+      encoding = "BINARY"
+    }
+  }
 }
 
 resource "google_pubsub_topic" "dead_letters" {
@@ -146,5 +160,26 @@ resource "google_pubsub_subscription_iam_member" "app_reads_dead_letters" {
 
   lifecycle {
     replace_triggered_by = [google_pubsub_subscription.dead_letters.id]
+  }
+}
+
+resource "google_pubsub_schema_iam_member" "app_reads_schema" {
+  count   = var.avro_schema == null ? 0 : 1
+  project = split("/", var.avro_schema)[1]
+  schema  = split("/", var.avro_schema)[3]
+  role    = "roles/pubsub.viewer"
+  member  = "serviceAccount:${var.app}"
+}
+
+# The subscription check finds the schema through the topic.
+resource "google_pubsub_topic_iam_member" "app_reads_topic" {
+  count   = var.avro_schema == null ? 0 : 1
+  project = startswith(var.topic, "projects/") ? split("/", var.topic)[1] : var.project
+  topic   = basename(google_pubsub_subscription.this.topic)
+  role    = "roles/pubsub.viewer"
+  member  = "serviceAccount:${var.app}"
+
+  lifecycle {
+    replace_triggered_by = [google_pubsub_subscription.this.id]
   }
 }

@@ -25,3 +25,10 @@ gcloud pubsub subscriptions add-iam-policy-binding "$subscription" --member="$ap
 gcloud pubsub subscriptions add-iam-policy-binding "$subscription" --member="$app" --role=roles/pubsub.viewer
 gcloud pubsub subscriptions add-iam-policy-binding "$dead_letters" --member="$app" --role=roles/pubsub.subscriber
 gcloud pubsub subscriptions add-iam-policy-binding "$dead_letters" --member="$app" --role=roles/pubsub.viewer
+
+# An Avro channel fetches the revisions of the topic's schema. gcloud can grant that only for the schema's whole project.
+schema=$(gcloud pubsub topics describe "$topic" --format='value(schemaSettings.schema)')
+if [[ $schema == projects/* && $(gcloud pubsub schemas describe "$schema" --format='value(type)') == AVRO ]]; then
+  gcloud pubsub topics add-iam-policy-binding "$topic" --member="$app" --role=roles/pubsub.viewer
+  gcloud projects add-iam-policy-binding "$(cut -d/ -f2 <<< "$schema")" --member="$app" --role=roles/pubsub.viewer --condition=None
+fi

@@ -52,6 +52,17 @@ public final class Advice {
         };
     }
 
+    /**
+     * Returns the command that lets the app read a schema. It names the project, because gcloud can't grant a role on a
+     * single schema.
+     *
+     * @param schema {@code projects/PROJECT/schemas/SCHEMA}, with or without a revision
+     */
+    static String grantOnSchema(String schema) {
+        return "gcloud projects add-iam-policy-binding " + schema.replaceFirst("^projects/([^/]+)/.*", "$1")
+                + " --member=serviceAccount:APP --role=roles/pubsub.viewer";
+    }
+
     /** Returns advice for failures that their code alone would misjudge, or null. */
     private static @Nullable String forAnyCall(Status status) {
         String description = String.valueOf(status.getDescription());

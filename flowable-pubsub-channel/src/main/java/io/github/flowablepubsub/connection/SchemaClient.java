@@ -7,6 +7,7 @@ import com.google.api.gax.rpc.StatusCode;
 import com.google.cloud.pubsub.v1.stub.GrpcSchemaServiceStub;
 import com.google.cloud.pubsub.v1.stub.SchemaServiceStub;
 import com.google.pubsub.v1.GetSchemaRequest;
+import com.google.pubsub.v1.Schema;
 import com.google.pubsub.v1.SchemaView;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -38,20 +39,11 @@ public final class SchemaClient {
     public String definition(RegisteredChannel channel, String revision) throws IOException {
         PubSubConnection connection =
                 connections.inbound(channel.config().key(), channel.config().connection());
-        var executor = InstantiatingExecutorProvider.newBuilder()
-                .setExecutorThreadCount(1)
-                .build();
-        GetSchemaRequest request = GetSchemaRequest.newBuilder()
-                .setName(revision)
-                .setView(SchemaView.FULL)
-                .build();
-        GrpcCallContext oneAttempt =
-                GrpcCallContext.createDefault().withTimeoutDuration(TIMEOUT).withRetryableCodes(Set.of());
-        try (SchemaServiceStub service = GrpcSchemaServiceStub.create(connection.connect(executor))) {
-            return service.getSchemaCallable().call(request, oneAttempt).getDefinition();
+        try {
+            return get(connection, revision).getDefinition();
         } catch (ApiException e) {
             StatusCode.Code code = e.getStatusCode().getCode();
-            String fix = fixOfRefusal(code);
+            String fix = fixOfRefusal(code, revision);
             if (fix != null) {
                 throw new UnreadableException(
                         "Fetching schema revision " + revision + " failed with " + code + "; " + fix, e);
@@ -60,11 +52,28 @@ public final class SchemaClient {
         }
     }
 
+    /** Reads a schema or one of its revisions, in one attempt. */
+    static Schema get(PubSubConnection connection, String name) throws IOException {
+        var executor = InstantiatingExecutorProvider.newBuilder()
+                .setExecutorThreadCount(1)
+                .build();
+        GetSchemaRequest request = GetSchemaRequest.newBuilder()
+                .setName(name)
+                .setView(SchemaView.FULL)
+                .build();
+        GrpcCallContext oneAttempt =
+                GrpcCallContext.createDefault().withTimeoutDuration(TIMEOUT).withRetryableCodes(Set.of());
+        try (SchemaServiceStub service = GrpcSchemaServiceStub.create(connection.connect(executor))) {
+            return service.getSchemaCallable().call(request, oneAttempt);
+        }
+    }
+
     /** Returns null if the failure may pass by itself. */
-    private static @Nullable String fixOfRefusal(StatusCode.Code code) {
+    private static @Nullable String fixOfRefusal(StatusCode.Code code, String revision) {
         return switch (code) {
             case PERMISSION_DENIED ->
-                "give this app the role roles/pubsub.viewer on the schema, or add the revision to schema.revisions";
+                "add the revision to schema.revisions, or let this app read the schema: "
+                        + Advice.grantOnSchema(revision);
             case NOT_FOUND, INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED ->
                 "add the revision to schema.revisions";
             default -> null;

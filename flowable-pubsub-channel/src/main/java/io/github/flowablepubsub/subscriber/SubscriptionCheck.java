@@ -14,6 +14,7 @@ import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.connection.SchemaAccess;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
@@ -40,6 +41,8 @@ final class SubscriptionCheck {
     private static final Duration EXPIRATION = Duration.ofDays(31);
 
     private static final String PUBSUB = "@gcp-sa-pubsub.iam.gserviceaccount.com";
+
+    private static final int BIGTABLE_CONFIG = 27;
 
     private static final Duration INTERVAL = Duration.ofMinutes(10);
     /** The delay until the next check, after one that failed or found that no message can arrive. */
@@ -110,6 +113,7 @@ final class SubscriptionCheck {
             if (subscription.hasDeadLetterPolicy()) {
                 found.addAll(missingRoles(subscription, client, connection));
             }
+            SchemaAccess.finding(channel, subscription.getTopic(), connection).ifPresent(found::add);
             found.stream()
                     .filter(finding -> !findings.contains(finding))
                     .forEach(finding ->
@@ -119,7 +123,7 @@ final class SubscriptionCheck {
         }
     }
 
-    private static @Nullable String whyNothingArrives(Subscription subscription) {
+    static @Nullable String whyNothingArrives(Subscription subscription) {
         if (subscription.getDetached()) {
             return "it is detached from its topic, which can't be undone. Create a new subscription";
         }
@@ -130,10 +134,18 @@ final class SubscriptionCheck {
             return "it is a push subscription, and the channel pulls. Create a pull subscription on the same topic";
         }
         if (!subscription.getBigqueryConfig().getTable().isEmpty()
-                || !subscription.getCloudStorageConfig().getBucket().isEmpty()) {
-            return "it is an export subscription for BigQuery or Cloud Storage. Create a pull subscription on the same topic";
+                || !subscription.getCloudStorageConfig().getBucket().isEmpty()
+                || exportsToBigtable(subscription)) {
+            return "it is an export subscription for BigQuery, Bigtable or Cloud Storage. Create a pull subscription on the same topic";
         }
         return null;
+    }
+
+    /** Goes by the field's number, because older client libraries don't know the field. */
+    private static boolean exportsToBigtable(Subscription subscription) {
+        return subscription.getUnknownFields().hasField(BIGTABLE_CONFIG)
+                || subscription.getAllFields().keySet().stream()
+                        .anyMatch(field -> field.getNumber() == BIGTABLE_CONFIG);
     }
 
     List<String> findings() {

@@ -52,6 +52,10 @@ class SchemaRevisionsTest {
     /** Creates a schema, a topic, a subscription and a channel, all of one name. */
     private void channel(String name, String policy) {
         lab.server.commitSchema(name, Schema.Type.AVRO, REVISION);
+        channelOfSchema(name, policy);
+    }
+
+    private void channelOfSchema(String name, String policy) {
         lab.server.createTopic(name, name, Encoding.BINARY);
         lab.server.createSubscription(name, name, SubscriptionOptions.ordered());
         String schema = ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"schemas/completion.avsc\"}";
@@ -170,13 +174,34 @@ class SchemaRevisionsTest {
     }
 
     @Test
+    void theSubscriptionCheckNoticesAMissingPermissionBeforeTheFirstMessage() {
+        lab.server.commitSchema("checked", Schema.Type.AVRO, REVISION);
+        lab.server.failSchema("checked", Status.PERMISSION_DENIED);
+
+        channelOfSchema("checked", "{}");
+
+        eventually("a finding", () -> {
+            ConsumerStatus status = consumer(lab.node, "checked");
+            return status != null && !status.findings().isEmpty();
+        });
+        assertThat(consumer(lab.node, "checked").findings())
+                .singleElement()
+                .asString()
+                .contains("projects/sample/schemas/checked", "gcloud projects add-iam-policy-binding sample ");
+    }
+
+    @Test
     void aMissingPermissionParksTheMessageAndNamesTheRole() {
         channel("denied", "{}");
         String instance = lab.startOrder("auftrag-ausfuehrung", "D-1");
         lab.server.failSchema("denied", Status.PERMISSION_DENIED);
         String message = publish("denied", "D-1", 5);
         InboxTable.Row parked = lab.inbox.messageInState(message, "PARKED");
-        assertThat(parked.error()).contains("roles/pubsub.viewer", "projects/sample/schemas/denied");
+        assertThat(parked.error())
+                .contains(
+                        "roles/pubsub.viewer",
+                        "projects/sample/schemas/denied",
+                        "gcloud projects add-iam-policy-binding sample ");
         assertThat(consumer(lab.node, "denied").isUp()).isTrue();
 
         lab.server.healSchema("denied");

@@ -6,6 +6,7 @@ import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.iam.v1.Binding;
 import com.google.iam.v1.Policy;
 import com.google.iam.v1.SetIamPolicyRequest;
+import com.google.pubsub.v1.BigtableConfig;
 import com.google.pubsub.v1.Subscription;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
@@ -97,6 +98,17 @@ class SubscriptionCheckTest {
                     .setPolicy(Policy.newBuilder().addBindings(binding))
                     .build());
         }
+    }
+
+    @Test
+    void aBigtableSubscriptionIsUnusable() {
+        Subscription export = Subscription.newBuilder()
+                .setBigtableConfig(BigtableConfig.newBuilder().setTable("projects/p/instances/i/tables/t"))
+                .build();
+
+        assertThat(SubscriptionCheck.whyNothingArrives(export)).contains("Bigtable", "Create a pull subscription");
+        assertThat(SubscriptionCheck.whyNothingArrives(Subscription.getDefaultInstance()))
+                .isNull();
     }
 
     @Test
