@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelMode
 import io.github.flowablepubsub.store.AfterCommit;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.flowable.eventregistry.api.ChannelModelProcessor;
@@ -16,18 +17,21 @@ import org.flowable.eventregistry.impl.pipeline.OutboundChannelModelProcessor;
 import org.flowable.eventregistry.model.ChannelModel;
 
 /**
- * Flowable's registration hook for channels of type {@code pubsub}. For inbound channels it only signals, after the
+ * Flowable's registration hook for channels of type {@code pubsub}. For the consumers it only signals, after the
  * commit, that something changed. Flowable's calls alone can't drive the consumers: the pipeline does not exist yet,
  * the deployment may roll back, and Flowable keeps one consumer for two versions with equal JSON.
  *
  * @param processors all processors of the engine; one of them builds the pipelines
  * @param publishers creates the adapter that publishes the events of an outbound channel
+ * @param subscriptions is given the subscriptions of an inbound channel, so that in an emulator they exist before
+ *     the first event is sent
  * @param changed runs after the commit of a deployment; must not block
  */
 @Internal
 public record PubSubChannelModelProcessor(
         Supplier<Collection<ChannelModelProcessor>> processors,
         Function<OutboundChannelConfig, OutboundEventChannelAdapter<?>> publishers,
+        Consumer<String> subscriptions,
         Runnable changed)
         implements ChannelModelProcessor {
 
@@ -50,6 +54,8 @@ public record PubSubChannelModelProcessor(
             boolean fallbackToDefaultTenant) {
         if (channelModel instanceof PubSubOutboundChannelModel outbound && outbound.config != null) {
             outbound.setOutboundEventChannelAdapter(publishers.apply(outbound.config));
+        } else if (channelModel instanceof PubSubInboundChannelModel inbound && inbound.config != null) {
+            inbound.config.subscriptions().forEach(subscriptions);
         }
         AfterCommit.run(changed);
         if (!PubSubChannelValidator.isDeployedBefore()) {

@@ -44,6 +44,20 @@ class AutoCreateTest {
     }
 
     @Test
+    void anEventThatIsSentBeforeTheStartArrives() {
+        try (Lab lab = Lab.start(TestDatabase.H2.create(), Map.of(), settings -> settings.setAutoCreate(true)
+                .setAutoStart(false))) {
+            lab.node.deployEvents(
+                    Map.of("in.channel", Models.channel("orders-sub"), "out.channel", Models.outbound("orders", "{}")));
+            lab.node.send("orders", new EventInstanceImpl("auftragAbgeschlossen", List.of()));
+
+            lab.node.pubsub.start();
+
+            await().until(() -> lab.inbox.rows().size() == 1);
+        }
+    }
+
+    @Test
     void nothingIsCreatedOutsideOfAnEmulator() {
         try (PubSubServer server = PubSubServer.start();
                 LogLines log = new LogLines()) {
