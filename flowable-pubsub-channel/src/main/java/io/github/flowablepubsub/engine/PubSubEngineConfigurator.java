@@ -19,6 +19,7 @@ import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.version.FlowableVersion;
+import io.github.flowablepubsub.version.JsonLibraries;
 import io.github.flowablepubsub.version.SchemaManagers;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,6 +75,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     private final ChannelConfigReader channelFiles;
     private final ChannelRegistry channels;
     private final PubSubPublisher publisher = new PubSubPublisher();
+    private final SetupWarnings warnings = new SetupWarnings();
     private final Set<FlowableEventDispatcher> dispatchers = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable EventRegistryEngineConfiguration eventRegistry;
     private @Nullable Connections connections;
@@ -94,6 +96,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     }
 
     private PubSubEngineConfigurator(PubSubSettings settings, boolean enabled) {
+        JsonLibraries.requireSupported();
         this.enabled = enabled;
         this.settings = settings;
         this.channelFiles = new ChannelConfigReader(settings.placeholders, settings.channelDefaults);
@@ -119,9 +122,18 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         PubSubRuntime current = runtime;
         if (current == null) {
             throw new IllegalStateException(
-                    "The process engine is not built yet, or without this configurator: see addConfigurator");
+                    "The process engine is not built yet, or was built without this configurator or without an event registry. If the app"
+                            + " builds the engine itself, inject the PubSubEngineConfigurator bean and call configuration.addConfigurator(pubSubEngineConfigurator) before buildProcessEngine()");
         }
         return current;
+    }
+
+    /**
+     * Ends the plugin's threads and connections for good. Closing the engine does this too, unless Flowable fails
+     * first, as it does when the database is already closed. Spring calls this method on a bean.
+     */
+    public void close() {
+        tell(PubSubRuntime::close);
     }
 
     /**
@@ -191,7 +203,11 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         if (enabled) {
             registry.addChannelModelProcessor(new PubSubChannelModelProcessor(
                     registry::getChannelModelProcessors,
-                    channel -> new PublishingAdapter(channel, publisher, connections(registry), settings.tracing),
+                    channel -> {
+                        warnings.outboundChannelDeployed(channel.key());
+                        return new PublishingAdapter(channel, publisher, connections(registry), settings.tracing);
+                    },
+                    name -> connections(registry).autoCreate().subscription(settings.connection.fullName(name)),
                     () -> tell(PubSubRuntime::channelsChanged)));
             addDeployers(registry, validator);
         }
@@ -248,7 +264,14 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
      */
     @Override
     public void configure(AbstractEngineConfiguration engine) {
-        if (!enabled || eventRegistry == null || !isFirst(engine)) {
+        if (!enabled || !isFirst(engine)) {
+            return;
+        } else if (eventRegistry == null) {
+            if (engine instanceof ProcessEngineConfigurationImpl) {
+                log.warn(
+                        "The Pub/Sub channel is off, because the process engine has no event registry of its own. Call"
+                                + " setDisableEventRegistry(false), or add the same PubSubEngineConfigurator to the engine that has the registry");
+            }
             return;
         }
         if (engine instanceof ProcessEngineConfigurationImpl processEngine) {
@@ -262,6 +285,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));
             }
             SendJobs.install(processEngine, node.capacity);
+            processEngine.addEngineLifecycleListener(warnings);
             processEngine.addEngineLifecycleListener(runtime);
             listenTo(processEngine);
         }

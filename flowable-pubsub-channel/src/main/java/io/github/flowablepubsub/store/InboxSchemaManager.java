@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
@@ -51,6 +52,9 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
      */
     private static final Set<Integer> MYSQL_ALREADY_APPLIED = Set.of(1060, 1061, 1091);
 
+    /** The values of {@code database-schema-update} with which Flowable calls this manager. */
+    private static final Set<String> CHECKED = Set.of("true", "false", "create", "create-drop", "drop-create");
+
     private final AbstractEngineConfiguration engine;
 
     /** Creates the manager for the engine that owns the schema. */
@@ -74,15 +78,39 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
      */
     @Override
     public void schemaCheckVersion() {
+        problem("false").ifPresent(problem -> {
+            throw new FlowableException(problem);
+        });
+    }
+
+    /**
+     * Returns the scripts to run, as a message, if Flowable checks no tables, as with {@code database-schema-update=none}.
+     * Such an app may create its tables after the engine is built, so this never throws.
+     */
+    public Optional<String> uncheckedProblem() {
+        String setting = engine.getDatabaseSchemaUpdate();
+        if (setting == null || CHECKED.contains(setting)) {
+            return Optional.empty();
+        }
+        try {
+            return engine.getCommandExecutor().execute(command -> problem(setting));
+        } catch (RuntimeException e) {
+            logger.debug("Can't check the Pub/Sub channel's tables", e);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> problem(String setting) {
         int found = version();
         List<String> missing = missingScripts(found);
-        if (!missing.isEmpty()) {
-            throw new FlowableException("The Pub/Sub channel's tables (" + TABLE + ") "
-                    + (found == 0 ? "are missing" : "have schema version " + found) + ", this jar needs version "
-                    + VERSION + " with revision " + REVISION
-                    + ", and database-schema-update is false. Run " + String.join(", then ", missing)
-                    + " from the flowable-pubsub-channel jar, or set database-schema-update to true.");
+        if (missing.isEmpty()) {
+            return Optional.empty();
         }
+        return Optional.of("The Pub/Sub channel's tables (" + TABLE + ") "
+                + (found == 0 ? "are missing" : "have schema version " + found) + ", this jar needs version "
+                + VERSION + " with revision " + REVISION
+                + ", and database-schema-update is " + setting + ". Run " + String.join(", then ", missing)
+                + " from the flowable-pubsub-channel jar, or set database-schema-update to true.");
     }
 
     /** The scripts that have yet to run, in order. Empty also if a newer jar has added revisions. */
@@ -114,6 +142,9 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
 
     /** Reads the version of the tables; 0 when there are none. Refuses one that this jar does not know. */
     private int version() {
+        if (database().getDatabaseType().equals("mysql")) {
+            MinimumMySql.check(connection());
+        }
         if (!isTablePresent(TABLE)) {
             return 0;
         }

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.starter;
 
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -12,6 +13,10 @@ final class EnabledCondition implements Condition {
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        return context.getEnvironment().getProperty("flowable.pubsub.enabled", Boolean.class, true);
+        return isEnabled(context.getEnvironment());
+    }
+
+    static boolean isEnabled(Environment environment) {
+        return Switches.isOn(environment, "flowable.pubsub.enabled", true);
     }
 }

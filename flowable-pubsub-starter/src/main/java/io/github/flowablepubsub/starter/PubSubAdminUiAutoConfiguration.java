@@ -7,7 +7,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
@@ -30,18 +29,13 @@ import org.springframework.web.filter.UrlHandlerFilter;
 @ConditionalOnClass({UrlHandlerFilter.class, ServletRegistrationBean.class})
 @ConditionalOnBean(PubSubEngineConfigurator.class)
 @Conditional(PubSubAdminUiAutoConfiguration.OnProcessApi.class)
-@ConditionalOnProperty(
-        prefix = "flowable.pubsub.admin",
-        name = "trailing-slash",
-        havingValue = "true",
-        matchIfMissing = true)
 public class PubSubAdminUiAutoConfiguration {
 
     /** The name of Flowable's bean for the servlet of its process REST API. */
     static final String PROCESS_API = "processService";
 
     /**
-     * Matches if Flowable's process API servlet is registered. Checks the type too, because an application may use the
+     * Matches if Flowable's process API servlet is registered, and the filter is not switched off. Checks the type too, because an application may use the
      * bean name for something else.
      */
     static final class OnProcessApi implements ConfigurationCondition {
@@ -54,7 +48,8 @@ public class PubSubAdminUiAutoConfiguration {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             ConfigurableListableBeanFactory beans = context.getBeanFactory();
-            return beans != null
+            return Switches.isOn(context.getEnvironment(), "flowable.pubsub.admin.trailing-slash", true)
+                    && beans != null
                     && beans.containsBean(PROCESS_API)
                     && beans.isTypeMatch(PROCESS_API, ServletRegistrationBean.class);
         }

@@ -23,7 +23,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
@@ -91,7 +90,7 @@ public class PubSubAutoConfiguration {
      * the engine.
      */
     @Bean
-    @ConditionalOnProperty(name = "flowable.pubsub.embedded.enabled", havingValue = "true")
+    @Conditional(LocalModeCondition.class)
     LocalMode pubSubLocalMode(PubSubProperties properties, ConfigurableApplicationContext context) {
         if (!ClassUtils.isPresent("io.github.flowablepubsub.server.HttpPublishing", context.getClassLoader())) {
             throw new IllegalStateException(

@@ -5,11 +5,14 @@ import org.flowable.app.spring.SpringAppEngineConfiguration;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * Switches the plugin off where {@link PubSubAutoConfiguration} does not apply, as with
@@ -26,8 +29,14 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnMissingBean(PubSubLifecycle.class)
 public class PubSubDisabledAutoConfiguration {
 
+    private static final Logger log = LoggerFactory.getLogger(PubSubDisabledAutoConfiguration.class);
+
     @Bean
-    EngineConfigurationConfigurer<SpringProcessEngineConfiguration> pubSubProcessEngineConfigurer() {
+    EngineConfigurationConfigurer<SpringProcessEngineConfiguration> pubSubProcessEngineConfigurer(
+            Environment environment) {
+        if (EnabledCondition.isEnabled(environment)) {
+            log.warn("The Pub/Sub channel is off: {}", Switches.whyOff(environment));
+        }
         return engine -> engine.addConfigurator(PubSubEngineConfigurator.disabled());
     }
 

@@ -9,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configures the health contributor {@code flowablePubSub}, for the health API of Spring Boot 3 or 4. It reports
@@ -20,11 +21,17 @@ import org.springframework.context.annotation.Configuration;
 public class PubSubHealthAutoConfiguration {
 
     private static PubSubHealth.Report report(
-            ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
+            ObjectProvider<PubSubEngineConfigurator> configurator,
+            ObjectProvider<PubSubProperties> properties,
+            Environment environment) {
         PubSubProperties settings = properties.getIfAvailable();
         PubSubEngineConfigurator plugin = settings == null ? null : configurator.getIfAvailable();
         if (settings == null || plugin == null) {
-            return new PubSubHealth.Report("UP", Map.of("enabled", false));
+            return new PubSubHealth.Report(
+                    "UP",
+                    EnabledCondition.isEnabled(environment)
+                            ? Map.of("enabled", false, "reason", Switches.whyOff(environment))
+                            : Map.of("enabled", false));
         }
         return new PubSubHealth(
                         plugin.runtime(), settings.health(), settings.admin().consoleUrl())
@@ -39,9 +46,11 @@ public class PubSubHealthAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "flowablePubSubHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator flowablePubSubHealthIndicator(
-                ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
+                ObjectProvider<PubSubEngineConfigurator> configurator,
+                ObjectProvider<PubSubProperties> properties,
+                Environment environment) {
             return () -> {
-                PubSubHealth.Report report = report(configurator, properties);
+                PubSubHealth.Report report = report(configurator, properties, environment);
                 return org.springframework.boot.health.contributor.Health.status(report.status())
                         .withDetails(report.details())
                         .build();
@@ -57,9 +66,11 @@ public class PubSubHealthAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "flowablePubSubHealthIndicator")
         org.springframework.boot.actuate.health.HealthIndicator flowablePubSubHealthIndicator(
-                ObjectProvider<PubSubEngineConfigurator> configurator, ObjectProvider<PubSubProperties> properties) {
+                ObjectProvider<PubSubEngineConfigurator> configurator,
+                ObjectProvider<PubSubProperties> properties,
+                Environment environment) {
             return () -> {
-                PubSubHealth.Report report = report(configurator, properties);
+                PubSubHealth.Report report = report(configurator, properties, environment);
                 return org.springframework.boot.actuate.health.Health.status(report.status())
                         .withDetails(report.details())
                         .build();

@@ -1,0 +1,139 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A set-up that can't work is reported with its fix. */
+@Tag("extended")
+@Tag("once")
+@ExtendWith(OutputCaptureExtension.class)
+class SetupTest {
+
+    private final TestApp testApp = new TestApp();
+
+    @AfterEach
+    void stop() {
+        testApp.close();
+    }
+
+    @Test
+    void aDisabledEventRegistryIsNamedInLogAndHealth(CapturedOutput log) {
+        try (var app =
+                testApp.run("--flowable.eventregistry.enabled=false", "--flowable.check-process-definitions=false")) {
+            assertThat(log).contains("The Pub/Sub channel is off: flowable.eventregistry.enabled");
+            assertThat(new HealthView(app.getBean("flowablePubSubHealthIndicator"))
+                            .details()
+                            .get("reason"))
+                    .asString()
+                    .contains("flowable.eventregistry.enabled");
+        }
+    }
+
+    @Test
+    void anOutboundChannelWarnsOnlyWithoutTheAsyncExecutor(CapturedOutput log) {
+        String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        try (var app = testApp.run(database)) {
+            deployOutbound(app.getBean(EventRepositoryService.class), "stored");
+        }
+        assertThat(log).doesNotContain("async executor is off");
+
+        try (var app = testApp.run(database, "--flowable.async-executor-activate=false")) {
+            deployOutbound(app.getBean(EventRepositoryService.class), "new");
+        }
+        assertThat(log)
+                .containsOnlyOnce("Outbound channel stored is deployed, but the async executor is off")
+                .containsOnlyOnce("Outbound channel new is deployed, but the async executor is off");
+    }
+
+    private static void deployOutbound(EventRepositoryService events, String key) {
+        String channel =
+                "{\"key\": \"%s\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"orders\"}";
+        events.createDeployment()
+                .addChannelDefinition(key + ".channel", channel.formatted(key))
+                .deploy();
+    }
+
+    @Test
+    void missingTablesNameTheScriptAlsoIfFlowableChecksNothing(CapturedOutput log) {
+        String database = "--spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        testApp.run(database, "--flowable.pubsub.enabled=false").close();
+
+        testApp.run(database, "--flowable.database-schema-update=none").close();
+
+        assertThat(log).contains("database-schema-update is none. Run", "flowable.h2.create.pubsub.sql");
+    }
+
+    @Test
+    void aSwitchMeansWhatItBindsTo() {
+        try (var app = testApp.run(
+                "--flowable.pubsub.embedded.enabled=true ",
+                "--flowable.pubsub.embedded.port=0",
+                "--flowable.pubsub.embedded.http-port=0")) {
+            assertThat(app.getBeansOfType(LocalMode.class)).hasSize(1);
+        }
+    }
+
+    static class OwnEngine {
+        @Bean(destroyMethod = "close")
+        ProcessEngine processEngine() {
+            var configuration = new StandaloneInMemProcessEngineConfiguration();
+            configuration.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+            // Keeps the service loader's configurator from connecting with default settings.
+            configuration.setEnableConfiguratorServiceLoader(false);
+            return configuration.buildProcessEngine();
+        }
+    }
+
+    static class OwnEngineWithPlugin {
+        @Bean(destroyMethod = "close")
+        ProcessEngine processEngine(PubSubEngineConfigurator pubSubEngineConfigurator) {
+            var configuration = new StandaloneInMemProcessEngineConfiguration();
+            configuration.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+            configuration.addConfigurator(pubSubEngineConfigurator);
+            return configuration.buildProcessEngine();
+        }
+    }
+
+    @Test
+    void anAppThatBuildsItsEngineIsShownTheLineThatWorks() {
+        assertThatThrownBy(() -> testApp.run(OwnEngine.class).close())
+                .hasStackTraceContaining("configuration.addConfigurator(pubSubEngineConfigurator)");
+
+        try (var app = testApp.run(OwnEngineWithPlugin.class)) {
+            assertThat(app.getBean(PubSubEngineConfigurator.class).runtime().isRunning())
+                    .isTrue();
+        }
+    }
+
+    /** A devtools restart shuts an in-memory database down before the engine, whose close then fails halfway. */
+    @Test
+    void noThreadOutlivesAnAppWhoseDatabaseIsGone() {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        try (var app = testApp.run()) {
+            new JdbcTemplate(app.getBean(DataSource.class)).execute("drop all objects");
+        }
+
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .filteredOn(thread -> !before.contains(thread))
+                        .noneMatch(thread -> thread.getName().startsWith("pubsub-")));
+    }
+}
