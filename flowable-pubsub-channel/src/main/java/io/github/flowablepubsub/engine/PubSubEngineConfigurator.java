@@ -199,7 +199,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         eventRegistry = registry;
         PubSubChannelValidator validator = new PubSubChannelValidator(enabled ? channelFiles : null);
         validator.addTo(registry.getChannelJsonConverter());
-        DefinitionFiles.stripMarksEarly(registry);
+        DefinitionFiles.install(registry);
         if (enabled) {
             registry.addChannelModelProcessor(new PubSubChannelModelProcessor(
                     registry::getChannelModelProcessors,

@@ -12,6 +12,8 @@ import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.model.EventPayload;
@@ -32,7 +34,7 @@ final class ChannelWarnings {
 
     private final LogLimit<String> checked = LogLimit.once();
     private final LogLimit<String> hinted = LogLimit.once();
-    private final LogLimit<String> emptyFields = LogLimit.once();
+    private final Set<String> reportedEmpty = ConcurrentHashMap.newKeySet();
     private final LogLimit<String> suspectFields = LogLimit.once();
     private final LogLimit<String> absentAttributes = LogLimit.once();
 
@@ -48,7 +50,7 @@ final class ChannelWarnings {
                 event.model().getKey(),
                 String.join(". ", hints.values()));
         if (first) {
-            hints.keySet().forEach(emptyFields::allows); // they have had their warning
+            reportedEmpty.addAll(hints.keySet()); // they have had their warning
         }
     }
 
@@ -68,9 +70,12 @@ final class ChannelWarnings {
                 by.type() == KeySource.Type.PAYLOAD && MessageKeys.dedupKey(reading, by, message.attributes()) == null;
         Predicate<String> isKey = name -> lacksKey && name.equals(by.name());
         fields.explainMissing(field ->
-                        (mapped.test(field) || isKey.test(field.getName())) && emptyFields.allows(field.getName()))
-                .forEach((name, hint) ->
-                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint));
+                        (mapped.test(field) || isKey.test(field.getName())) && !reportedEmpty.contains(field.getName()))
+                .forEach((name, hint) -> {
+                    if (reportedEmpty.add(name)) {
+                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint);
+                    }
+                });
     }
 
     void suspectValues(RegisteredChannel channel, Incoming message, Map<String, String> hints) {
