@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.correlation.MigrationListener;
 import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
 import io.github.flowablepubsub.deployments.DeploymentSignal;
@@ -288,6 +289,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             processEngine.addEngineLifecycleListener(warnings);
             processEngine.addEngineLifecycleListener(runtime);
             listenTo(processEngine);
+            MigrationListener.addTo(processEngine, runtime.wakeUps());
         }
         // Under an app engine, the CMMN engine appears only when the app engine is configured, after the process
         // engine.
