@@ -7,7 +7,7 @@ import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
 import org.junit.jupiter.api.Test;
 
-/** Runs only when named, with {@code -Dflowable.version=7.0.1}. */
+/** Runs only when named, with {@code -Dflowable.version=6.7.2}. */
 class UnsupportedFlowableCheck {
 
     @Test
@@ -17,6 +17,6 @@ class UnsupportedFlowableCheck {
         String message = assertThrows(FlowableException.class, configuration::buildProcessEngine)
                 .getMessage();
 
-        assertTrue(message.contains("needs Flowable 7.1.0 or later") && message.contains("7.0.1"), message);
+        assertTrue(message.contains("needs Flowable 6.8.0 or later") && message.contains("6.7.2"), message);
     }
 }
