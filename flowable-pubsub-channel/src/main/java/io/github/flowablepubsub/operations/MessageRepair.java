@@ -134,10 +134,8 @@ public final class MessageRepair {
             if (rejection != null) {
                 write(session, current(session, row), rejection, by);
             }
-            // Audit under the corrected key, so that the timeline still shows the edit after the row is deleted.
             InboxMessage after = current(session, row);
-            String detail = formerState(row) + ", key " + Objects.requireNonNullElse(row.correlationKey(), "unknown");
-            action.audit(session, ActionMapper.Subject.of(after, null), detail);
+            action.auditEdit(session, row, after, formerState(row));
             return new Changed(row, after.state(), after.lane());
         };
         return change(seen, PATIENCE, true, edited, changed -> {
@@ -205,7 +203,7 @@ public final class MessageRepair {
             throw refused(
                     row,
                     "It is " + Explanation.word(row.state())
-                            + "; only a parked message is delivered to whom one has chosen");
+                            + "; only a parked message can be delivered to a chosen receiver");
         } else if (channel == null) {
             throw refused(
                     row, "This node knows no channel " + row.channel() + ": deploy it, or use a node that has it");
