@@ -59,7 +59,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
         Map<String, String> attributes = new HashMap<>(channel.attributes());
         event.getHeaders().forEach((name, value) -> {
             if (value != null) {
-                attributes.put(name, OutboundText.ofAttribute(name, value));
+                attributes.put(name, OutboundText.ofHeader(event.getEventInstance(), name, value));
             }
         });
         if (channel.eventKeyAttribute() != null) {
