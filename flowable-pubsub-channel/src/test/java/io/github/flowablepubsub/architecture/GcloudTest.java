@@ -22,39 +22,38 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GcloudTest {
 
     /** Flags of the commands that we use; a command needs those with an exclamation mark. */
-    private static final Map<String, List<String>> REFERENCE = Map.of(
-            "run deploy",
-            List.of(
-                    "--image!",
-                    "--service-account",
-                    "--no-cpu-throttling!",
-                    "--min-instances!",
-                    "--max-instances",
-                    "--memory"),
-            "projects describe",
-            List.of("--format"),
-            "pubsub topics describe",
-            List.of(),
-            "pubsub topics create",
-            List.of("--message-retention-duration"),
-            "pubsub topics publish",
-            List.of("--message!", "--attribute", "--ordering-key"),
-            "pubsub topics add-iam-policy-binding",
-            List.of("--member!", "--role!"),
-            "pubsub subscriptions add-iam-policy-binding",
-            List.of("--member!", "--role!"),
-            "pubsub subscriptions create",
-            List.of(
-                    "--topic!",
-                    "--ack-deadline",
-                    "--dead-letter-topic",
-                    "--enable-message-ordering",
-                    "--expiration-period",
-                    "--max-delivery-attempts",
-                    "--max-retry-delay",
-                    "--message-filter",
-                    "--message-retention-duration",
-                    "--min-retry-delay"));
+    private static final Map<String, List<String>> REFERENCE = Map.ofEntries(
+            Map.entry(
+                    "run deploy",
+                    List.of(
+                            "--image!",
+                            "--service-account",
+                            "--no-cpu-throttling!",
+                            "--min-instances!",
+                            "--max-instances",
+                            "--memory")),
+            Map.entry("run worker-pools deploy", List.of("--image!", "--service-account", "--instances", "--memory")),
+            Map.entry("projects add-iam-policy-binding", List.of("--member!", "--role!", "--condition")),
+            Map.entry("projects describe", List.of("--format")),
+            Map.entry("pubsub topics describe", List.of("--format")),
+            Map.entry("pubsub schemas describe", List.of("--format")),
+            Map.entry("pubsub topics create", List.of("--message-retention-duration")),
+            Map.entry("pubsub topics publish", List.of("--message!", "--attribute", "--ordering-key")),
+            Map.entry("pubsub topics add-iam-policy-binding", List.of("--member!", "--role!")),
+            Map.entry("pubsub subscriptions add-iam-policy-binding", List.of("--member!", "--role!")),
+            Map.entry(
+                    "pubsub subscriptions create",
+                    List.of(
+                            "--topic!",
+                            "--ack-deadline",
+                            "--dead-letter-topic",
+                            "--enable-message-ordering",
+                            "--expiration-period",
+                            "--max-delivery-attempts",
+                            "--max-retry-delay",
+                            "--message-filter",
+                            "--message-retention-duration",
+                            "--min-retry-delay")));
 
     static Stream<String> scripts() throws IOException {
         try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
@@ -83,7 +82,11 @@ class GcloudTest {
                 """
                 #!/bin/sh
                 printf '%s\\n' "$@" '' >> "$(dirname "$0")/calls"
-                echo 123456789
+                case "$*" in
+                  *schemaSettings*) echo projects/sample/schemas/order ;;
+                  *'value(type)'*) echo AVRO ;;
+                  *) echo 123456789 ;;
+                esac
                 """);
         assertThat(gcloud.toFile().setExecutable(true)).isTrue();
         ProcessBuilder bash = new ProcessBuilder("bash", "-euc", script)
