@@ -142,9 +142,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
 
     /** Reads the version of the tables; 0 when there are none. Refuses one that this jar does not know. */
     private int version() {
-        if (database().getDatabaseType().equals("mysql")) {
-            MinimumMySql.check(connection());
-        }
+        MinimumDatabase.check(database().getDatabaseType(), connection());
         if (!isTablePresent(TABLE)) {
             return 0;
         }

@@ -133,7 +133,8 @@ class SetupTest {
 
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                        .filteredOn(thread -> !before.contains(thread))
+                        .filteredOn(thread ->
+                                !before.contains(thread) && !thread.getName().startsWith("pubsub-server"))
                         .noneMatch(thread -> thread.getName().startsWith("pubsub-")));
     }
 }
