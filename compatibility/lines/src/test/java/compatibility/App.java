@@ -1,0 +1,6 @@
+package compatibility;
+
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+
+@SpringBootApplication
+class App {}

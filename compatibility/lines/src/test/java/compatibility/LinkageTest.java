@@ -1,0 +1,52 @@
+package compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.reflect.ClassPath;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Every class and member that the plugin's jars refer to exists in this app's libraries, or is guarded. */
+class LinkageTest {
+
+    private static final String PLUGIN = "io/github/flowablepubsub/";
+
+    /** By the class that refers to it, a pattern of what may be missing. Each comment names the guard. */
+    private static final Map<String, String> GUARDED = Map.of(
+            // FlowableVersion.hasEventFilters, when a channel file is read
+            "pipeline/MessageReader", ".*/InboundEventFilter",
+            // FlowableVersion.hasJobObservations
+            "version/LimitingObservations", ".*JobExecutionObservation.*",
+            // FlowableVersion.hasAdditionalSchemaManagers
+            "version/SchemaManagers", ".*\\.addAdditionalSchemaManager\\(.*",
+            // ConditionalOnClass
+            "starter/PubSubAdminUiAutoConfiguration", ".*/UrlHandlerFilter.*|jakarta/servlet/.*",
+            // ConditionalOnClass
+            "starter/PubSubHealthAutoConfiguration", "org/springframework/boot/(actuate/health|health)/.*");
+
+    @Test
+    void nothingIsMissing() throws IOException {
+        List<String> classes = ClassPath.from(getClass().getClassLoader()).getAllClasses().stream()
+                .map(type -> type.getName().replace('.', '/'))
+                .filter(name -> name.startsWith(PLUGIN))
+                .toList();
+        Linkage linkage = new Linkage();
+
+        List<String> missing = classes.stream()
+                .flatMap(name -> linkage.problems(name).stream()
+                        .filter(problem -> !isGuarded(name, problem))
+                        .map(problem -> name + " -> " + problem))
+                .toList();
+
+        assertTrue(classes.contains(PLUGIN + "correlation/Receivers"), "the plugin's jar was not read");
+        assertEquals("", String.join("\n", missing));
+    }
+
+    private static boolean isGuarded(String className, String problem) {
+        String pattern = GUARDED.get(className.substring(PLUGIN.length()).replaceFirst("\\$.*", ""));
+        return pattern != null && problem.matches(pattern);
+    }
+}

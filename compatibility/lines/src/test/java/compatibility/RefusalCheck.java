@@ -1,0 +1,25 @@
+package compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Throwables;
+import io.github.flowablepubsub.server.PubSubServer;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+
+/** Runs only when named, on a combination that is not supported. {@code -Drefusal} is a part of the expected message. */
+class RefusalCheck {
+
+    @Test
+    void theStartFailsWithTheFix() {
+        try (PubSubServer pubSub = PubSubServer.start()) {
+            RuntimeException failure = assertThrows(RuntimeException.class, () -> SpringApplication.run(
+                            App.class, "--flowable.pubsub.emulator-host=" + pubSub.endpoint())
+                    .close());
+
+            String cause = Throwables.getRootCause(failure).toString();
+            assertTrue(cause.contains(System.getProperty("refusal")), cause);
+        }
+    }
+}
