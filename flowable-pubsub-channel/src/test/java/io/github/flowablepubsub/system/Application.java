@@ -94,7 +94,7 @@ final class Application implements JavaDelegate, StoreHook {
         var entry = new DeliveryLedger.Entry(
                 execution.getVariable("messageId", String.class),
                 execution.getVariable("label", String.class),
-                execution.getVariable("receivedOrder", String.class));
+                Tenants.key(execution.getVariable("receivedOrder", String.class), execution.getTenantId()));
         if (!keysInStep.add(entry.key())) {
             overlappingKeys.add(entry.key());
         }

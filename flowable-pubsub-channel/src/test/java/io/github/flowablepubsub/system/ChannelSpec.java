@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param streams {@code consumer.parallelPullCount}
  * @param expires whether the time to live is so short that it ends within a history
  * @param givesUp whether a failing message is parked within a history
+ * @param tenants whether it detects the {@link Tenants}
  */
 record ChannelSpec(
         String key,
@@ -29,7 +30,8 @@ record ChannelSpec(
         int pauseAtBacklog,
         boolean expires,
         boolean discardsExpired,
-        boolean givesUp) {
+        boolean givesUp,
+        boolean tenants) {
 
     static final Duration SHORT_TIME_TO_LIVE = Duration.ofMillis(800);
     private static final int DELIVERY_ATTEMPTS = 5;
@@ -65,19 +67,24 @@ record ChannelSpec(
     String file(int revision) {
         String policy =
                 """
-                {"ack": "%s", "order": "%s", "deduplication": {"key": "%s"} %s}
+                {"ack": "%s", "order": "%s", "deduplication": {"key": "%s"} %s,
+                 "events": {"announced": {"cardinality": "all" %s}}}
                 """
                         .formatted(
                                 afterCorrelation ? "afterCorrelation" : "afterStore",
                                 strict ? "strict" : "correlationKey",
                                 deduplicationKey,
-                                afterCorrelation ? "" : inboxPolicy());
+                                afterCorrelation ? "" : inboxPolicy(),
+                                afterCorrelation ? "" : ", \"buffer\": {\"timeToLive\": \"PT0S\"}");
         String more =
                 """
                 , "messageIdOutputName": "messageId",
                 "consumer": {"maxConcurrentDeliveries": %d, "parallelPullCount": %d, "pauseAtBacklog": %d, "maxOutstandingMessages": %d}
                 """
                         .formatted(cap, streams, pauseAtBacklog, 1000 + revision);
+        if (tenants) {
+            more += ", \"channelEventTenantIdDetection\": {\"jsonPointerExpression\": \"/tenant\"}";
+        }
         if (hasSchema()) {
             more += ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"%s\", \"encoding\": \"json\"}"
                     .formatted(SchemaOutage.SCHEMA);
@@ -105,6 +112,7 @@ record ChannelSpec(
                         orderingKeys ? "ordering keys" : "",
                         deadLetterTopic ? "dead-letter topic" : "",
                         hasSchema() ? "Avro" : "",
+                        tenants ? "tenants" : "",
                         strict ? "strict" : "",
                         waitsForParked ? "laterMessages wait" : "",
                         deduplicates() ? "deduplication " + deduplicationKey : "",

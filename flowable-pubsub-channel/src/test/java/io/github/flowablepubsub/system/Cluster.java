@@ -16,6 +16,8 @@ import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.cfg.StandaloneEventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigurator;
 import org.flowable.job.service.impl.asyncexecutor.AsyncJobExecutorConfiguration;
 
 /** A Pub/Sub server, a database, and two nodes with the processes of {@link Receiver}. Histories bring their own channels. */
@@ -32,6 +34,7 @@ final class Cluster implements AutoCloseable {
     final DeliveryLedger ledger;
     final Application application = new Application();
     final Outbox outbox;
+    final Deployments deployments;
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<CountingPool> pools = new ArrayList<>();
@@ -44,9 +47,7 @@ final class Cluster implements AutoCloseable {
             pools.add(new CountingPool(database));
             nodes.add(startEngine(pools.get(i)));
         }
-        Receiver.allEvents()
-                .forEach(event -> node(0).deployEvents(Map.of(event + ".event", Receiver.eventFile(event))));
-        Stream.of(Receiver.values()).forEach(receiver -> node(0).deployProcess(receiver.bpmn()));
+        deployments = new Deployments(node(0));
         outbox = new Outbox(pubSub, node(0));
     }
 
@@ -58,6 +59,11 @@ final class Cluster implements AutoCloseable {
                 .setStoreHooks(List.of(application));
         return Node.start(database, settings, engine -> {
             engine.setDataSource(pool);
+            EventRegistryEngineConfiguration events = new StandaloneEventRegistryEngineConfiguration();
+            events.setFallbackToDefaultTenant(true);
+            engine.setFallbackToDefaultTenant(true);
+            engine.setEventRegistryConfigurator(
+                    new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
             engine.setBeans(Map.of(Receiver.STEP_BEAN, application));
             // The default generator takes a second connection in the middle of a transaction, which a full pool can't
             // give.
@@ -150,6 +156,8 @@ final class Cluster implements AutoCloseable {
         runtime.createProcessInstanceQuery()
                 .list()
                 .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "history is over"));
+        deployments.clear(node(0));
+        detectChanges();
         ledger.clear();
         application.clear();
         outbox.clear();

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
  * The body of a message.
  *
  * @param label tells bodies apart: equal labels mean equal bytes
- * @param key the correlation key
+ * @param key the correlation key, with its {@linkplain Tenants tenant}
  * @param ref the deduplication key, on channels that have one
  * @param padding bytes that make it a large body
  */
@@ -42,13 +42,19 @@ record Content(String label, String key, String event, String ref, int padding, 
         return new Content(label + "e", rightKey, event, ref, padding, true);
     }
 
+    /** Whether both have the same deduplication key, on a channel that has one. */
+    boolean sharesKeyWith(Content other) {
+        return ref.equals(other.ref) && Tenants.tenant(key).equals(Tenants.tenant(other.key));
+    }
+
     Receiver receiver() {
         return Receiver.of(event);
     }
 
     byte[] bytes() {
-        String json = "{\"type\": \"%s\", \"order\": \"%s\", \"ref\": \"%s\", \"label\": \"%s\", \"padding\": \"%s\"}"
-                .formatted(event, key, ref, label, "x".repeat(padding));
+        String json =
+                "{\"type\": \"%s\", \"order\": \"%s\", \"tenant\": \"%s\", \"ref\": \"%s\", \"label\": \"%s\", \"padding\": \"%s\"}"
+                        .formatted(event, Tenants.order(key), Tenants.tenant(key), ref, label, "x".repeat(padding));
         return (readable ? json : json.substring(0, 5) + label).getBytes(StandardCharsets.UTF_8);
     }
 

@@ -6,11 +6,17 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
 
 /** A node's connection pool, which counts the statements that it prepares. It extends the pool so that its size can be read. */
 final class CountingPool extends PooledDataSource {
     private static final int CONNECTIONS = 10;
+
+    private static final Pattern INBOX_INSERT = Pattern.compile("into\\s+FLW_PUBSUB_INBOX");
+
+    /** Whether inserts into the inbox fail. */
+    volatile boolean diskFull;
 
     private final PooledDataSource pool;
     private final AtomicLong statements = new AtomicLong();
@@ -43,6 +49,9 @@ final class CountingPool extends PooledDataSource {
                 getClass().getClassLoader(), new Class<?>[] {Connection.class}, (self, method, args) -> {
                     if (method.getName().equals("prepareStatement")) {
                         statements.incrementAndGet();
+                        if (diskFull && INBOX_INSERT.matcher((String) args[0]).find()) {
+                            throw new SQLException("No space left on device", "53100");
+                        }
                     }
                     try {
                         return method.invoke(connection, args);

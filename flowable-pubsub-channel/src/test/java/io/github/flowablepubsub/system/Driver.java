@@ -1,23 +1,33 @@
 package io.github.flowablepubsub.system;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.Sends;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.runtime.ProcessInstanceBuilder;
 
 /** Carries out steps on the cluster, and notes in the journal what it did when. */
 final class Driver {
     /** Long enough for the clients to fail twice, and short enough for their backoff to stay below a second. */
     private static final Duration OUTAGE = Duration.ofMillis(150);
 
+    /** Long enough to use up a message's delivery attempts, if it were nacked. */
+    private static final Duration FULL_DISK = Duration.ofMillis(400);
+
     final Cluster cluster;
     final Journal journal;
     final Observer observer;
+
+    /** The ids of the process instances, by receiver and key. */
+    private final Map<String, String> instances = new HashMap<>();
 
     Driver(Cluster cluster, Journal journal, Observer observer) {
         this.cluster = cluster;
@@ -62,19 +72,50 @@ final class Driver {
         return journal.facts(probe);
     }
 
-    void startInstance(Receiver receiver, String key, int node) {
+    void startInstance(ChannelSpec channel, Receiver receiver, String processKey, String key, int node) {
         // A second instance would make the key's messages ambiguous.
-        if (journal.instanceStart(receiver, key).equals(Span.NEVER)) {
-            RuntimeService runtime = cluster.node(node).engine.getRuntimeService();
+        if (!instances.containsKey(receiver + key)) {
+            ProcessInstanceBuilder builder = runtime(node)
+                    .createProcessInstanceBuilder()
+                    .processDefinitionKey(processKey)
+                    .variable("order", Tenants.order(key));
+            if (channel.tenants()) {
+                builder.overrideProcessDefinitionTenantId(Tenants.tenant(key));
+            }
             journal.instanceStarted(
                     receiver,
                     key,
-                    Span.of(() -> runtime.startProcessInstanceByKey(receiver.name(), Map.of("order", key))));
+                    Span.of(() -> instances.put(receiver + key, builder.start().getId())));
         }
+    }
+
+    String instance(Receiver receiver, String key) {
+        return Objects.requireNonNull(instances.get(receiver + key));
+    }
+
+    /** Call it before the key has a message. */
+    void suspend(Receiver receiver, String key, int node) {
+        runtime(node).suspendProcessInstanceById(instance(receiver, key));
+        journal.suspended(receiver, key);
+    }
+
+    void activate(Receiver receiver, String key, int node) {
+        journal.messages().stream()
+                .filter(message -> message.content.key().equals(key) && message.is(MessageState.DONE))
+                .forEach(message -> journal.report(message.violation("was delivered to a suspended instance")));
+        journal.instanceStarted(
+                receiver, key, Span.of(() -> runtime(node).activateProcessInstanceById(instance(receiver, key))));
+    }
+
+    private RuntimeService runtime(int node) {
+        return cluster.node(node).engine.getRuntimeService();
     }
 
     void redeliver(ChannelSpec channel, boolean acked) {
         if (acked) {
+            journal.channel(channel).messages.stream()
+                    .filter(MessageFacts::isDiscardedByExpiry)
+                    .forEach(message -> message.replaysDue = message.replays + 1);
             cluster.server.redeliver(channel.key());
         } else {
             cluster.server.expireLeases(channel.key());
@@ -94,6 +135,16 @@ final class Driver {
         steps.run();
         cluster.server.heal(channel.key());
         disrupted(channel);
+    }
+
+    void withFullDisk(Runnable steps) {
+        cluster.pools().forEach(pool -> pool.diskFull = true);
+        try {
+            steps.run();
+            Uninterruptibles.sleepUninterruptibly(FULL_DISK);
+        } finally {
+            cluster.pools().forEach(pool -> pool.diskFull = false);
+        }
     }
 
     void retryFailingSend(int index) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Situations that take several steps in the right order, which random steps would rarely reach. Each has keys of its own. */
 final class Episodes {
-    private static final long BEYOND_TIME_TO_LIVE = ChannelSpec.SHORT_TIME_TO_LIVE.toMillis() + 250;
+    static final long BEYOND_TIME_TO_LIVE = ChannelSpec.SHORT_TIME_TO_LIVE.toMillis() + 250;
 
     private final Script script;
     private final Dice dice;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes a history from a seed. Each channel gets a script of {@link Episodes} and one of random steps, the nodes get one of restarts, and
+ * Makes a history from a seed. Each channel gets a script of {@link Episodes}, one of random steps and perhaps one of {@link ModelChanges}; the nodes get one of restarts, and
  * the {@link Outbox} one of sends. The scripts are interleaved at random, so that features meet in ways that no episode spells out.
  */
 final class HistoryGenerator {
@@ -30,9 +30,17 @@ final class HistoryGenerator {
         for (ChannelSpec channel : channels) {
             scripts.add(new Episodes(new Script(channel, dice)).some());
             scripts.add(new RandomSteps(new Script(channel, dice)).some());
+            if (dice.percent(channel.afterCorrelation() ? 35 : 80)) {
+                scripts.add(new ModelChanges(new Script(channel, dice)).some());
+            }
             if (channel.hasSchema() && dice.percent(50)) {
                 scripts.add(SchemaOutage.script(new Script(channel, dice)));
             }
+        }
+        if (dice.percent(15)) {
+            Script meanwhile = new Script(dice.oneOf(channels), dice);
+            meanwhile.publish(meanwhile.burst(3, "ordered", Fault.NONE));
+            scripts.add(List.of(new Step.DiskFull(meanwhile.steps())));
         }
         if (dice.percent(35)) {
             int node = dice.node();
@@ -71,7 +79,8 @@ final class HistoryGenerator {
                 /* pauseAtBacklog= */ buffers && dice.percent(15) ? 8 : 0,
                 expires,
                 /* discardsExpired= */ expires && dice.percent(50),
-                /* givesUp= */ buffers && dice.percent(60));
+                /* givesUp= */ buffers && dice.percent(60),
+                /* tenants= */ dice.percent(50));
     }
 
     /** Keeps the order within each script; all such interleavings are equally likely. */

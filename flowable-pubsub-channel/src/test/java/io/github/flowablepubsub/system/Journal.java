@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ final class Journal {
     private final Instant start = Instant.now();
     private final Map<ChannelSpec, ChannelFacts> channels = new LinkedHashMap<>();
     private final Map<String, Span> instanceStarts = new HashMap<>();
+    private final Set<String> suspendedKeys = new HashSet<>();
     private final Set<Violation> violations = new LinkedHashSet<>();
 
     Journal(History history) {
@@ -62,8 +64,18 @@ final class Journal {
         instanceStarts.put(receiver + key, span);
     }
 
+    /** The instance counts as started when it is activated. */
+    void suspended(Receiver receiver, String key) {
+        instanceStarts.remove(receiver + key);
+        suspendedKeys.add(key);
+    }
+
+    boolean wasSuspended(String key) {
+        return suspendedKeys.contains(key);
+    }
+
     Span instanceStart(Receiver receiver, String key) {
-        return receiver == Receiver.INTAKE ? Span.ALWAYS : instanceStarts.getOrDefault(receiver + key, Span.NEVER);
+        return receiver.isStartEvent() ? Span.ALWAYS : instanceStarts.getOrDefault(receiver + key, Span.NEVER);
     }
 
     Span receiverStart(Content content) {

@@ -3,8 +3,10 @@ package io.github.flowablepubsub.system;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the test did to one message, and what it has seen of it. Times are bounds, so that a slow machine proves less, never more. */
@@ -35,6 +37,14 @@ final class MessageFacts {
 
     /** An operator has retried or edited it while it was parked as a conflict, and so wants it delivered. */
     boolean conflictAccepted;
+
+    /** How many of its rows were discarded on expiry, and then gave way to a redelivery. */
+    int replays;
+
+    /** What the seeks so far must raise {@link #replays} to. */
+    int replaysDue;
+
+    private final List<Content> discardedContents = new ArrayList<>();
 
     boolean parkedByOperator;
     boolean discardedByOperator;
@@ -75,17 +85,34 @@ final class MessageFacts {
                 .toList();
     }
 
-    /** The other messages that have, or had, this deduplication key. */
-    List<MessageFacts> rivalsFor(String ref) {
+    /** The other messages that have, or had, the deduplication key of this content. */
+    List<MessageFacts> rivalsFor(Content keyed) {
         return channel.messages.stream()
                 .filter(other -> channel.spec.deduplicates() && !other.equals(this))
-                .filter(other -> other.content.ref().equals(ref)
-                        || other.message.content().ref().equals(ref))
+                .filter(other -> other.contents().anyMatch(keyed::sharesKeyWith))
                 .toList();
     }
 
     boolean hasRivals() {
-        return !rivalsFor(message.content().ref()).isEmpty();
+        return !rivalsFor(message.content()).isEmpty();
+    }
+
+    /** What it was published with, what it has now, and what its discarded rows had. */
+    Stream<Content> contents() {
+        return Stream.concat(Stream.of(message.content(), content), discardedContents.stream());
+    }
+
+    boolean isDiscardedByExpiry() {
+        return is(MessageState.DISCARDED, Reason.NO_MATCH) && !discardedByOperator;
+    }
+
+    /** Notes that Pub/Sub has delivered it again after its expiry. It starts anew, without an operator's edits. */
+    void replayed(int times) {
+        replays = times;
+        discardedContents.add(content);
+        content = message.content();
+        inLaneBy = Instant.MAX;
+        conflictAccepted = false;
     }
 
     Violation violation(String what) {

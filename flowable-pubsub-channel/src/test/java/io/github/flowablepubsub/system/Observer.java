@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.system;
 
+import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,12 +33,16 @@ final class Observer {
 
     void observe() {
         Map<String, Row> rows = Row.readAll(cluster.database);
+        Multiset<String> replays = Row.replays(rows);
         Instant now = Instant.now();
         for (ChannelFacts channel : journal.channels()) {
             Set<String> deadLetters = cluster.server.published(channel.spec.deadLetterTopicName()).stream()
                     .map(message -> message.getAttributesOrThrow(Message.NAME))
                     .collect(Collectors.toSet());
             for (MessageFacts message : channel.messages) {
+                if (replays.count(message.id) > message.replays) {
+                    message.replayed(replays.count(message.id));
+                }
                 message.row = rows.get(message.id);
                 message.deadLettered = deadLetters.contains(message.message.name());
                 if (message.row != null && message.inLaneBy.isAfter(now)) {

@@ -27,7 +27,7 @@ final class OrderInvariant {
         List<String> ids =
                 deliveries.stream().map(DeliveryLedger.Entry::messageId).toList();
         List<MessageFacts> delivered = journal.messages().stream()
-                .filter(message -> message.is(MessageState.DONE))
+                .filter(message -> message.is(MessageState.DONE) && ids.contains(message.id))
                 .sorted(Comparator.comparingInt(message -> ids.lastIndexOf(message.id)))
                 .toList();
         Map<String, Instant> keyBusyUntil = new HashMap<>();
@@ -89,6 +89,7 @@ final class OrderInvariant {
                 && message.message.content().readable()
                 && older.publishedKey().equals(message.publishedKey())
                 && !older.deadLettered
+                && older.replays == 0
                 && !older.hasRivals();
     }
 }

@@ -44,8 +44,7 @@ final class OutcomeInvariant {
     }
 
     private static boolean hasExpired(MessageFacts message) {
-        return message.is(MessageState.PARKED, Reason.NO_MATCH)
-                || (message.is(MessageState.DISCARDED, Reason.NO_MATCH) && !message.discardedByOperator);
+        return message.is(MessageState.PARKED, Reason.NO_MATCH) || message.isDiscardedByExpiry();
     }
 
     private void checkExpiry(MessageFacts message, Instant seen) {
@@ -58,7 +57,8 @@ final class OutcomeInvariant {
                         : Span.latest(earliest, pause.until().plus(timeToLive));
             }
         }
-        if (journal.receiverStart(message.content).end().isBefore(earliest)) {
+        if (journal.receiverStart(message.content).end().isBefore(earliest)
+                || journal.wasSuspended(message.content.key())) {
             journal.report(message.violation("expired although its receiver was there in time"));
         } else if (seen.isBefore(earliest)) {
             journal.report(message.violation("expired early: time paused or behind a parked message must not count"));
@@ -79,6 +79,8 @@ final class OutcomeInvariant {
                     found.add(message.violation("stays open"));
                 } else if (message.is(MessageState.WAITING) && !waitsRightly(message)) {
                     found.add(message.violation("waits for no true reason"));
+                } else if (message.replays < message.replaysDue && !message.deadLettered && stats.unacked() == 0) {
+                    found.add(message.violation("was not accepted again after a seek"));
                 } else if (message.row == null
                         && !message.deadLettered
                         && !isDuplicate(message)
@@ -103,10 +105,16 @@ final class OutcomeInvariant {
     }
 
     private static boolean isDuplicate(MessageFacts message) {
-        return message.rivalsFor(message.content.ref()).stream()
-                .anyMatch(other -> other.row != null
-                        && (other.content.equals(message.content)
-                                || other.message.content().equals(message.content)));
+        return message.rivalsFor(message.content).stream()
+                .anyMatch(other -> other.row != null && other.contents().anyMatch(message.content::equals));
+    }
+
+    /** Whether another message may have held its key. One that an edit gave another key no longer does. */
+    private static boolean mayConflict(MessageFacts message) {
+        return message.rivalsFor(message.content).stream()
+                .anyMatch(other -> other.content.sharesKeyWith(message.content)
+                        || other.replays > 0
+                        || other.reopened.end().isAfter(message.published));
     }
 
     /** Checks the final outcomes. */
@@ -119,6 +127,7 @@ final class OutcomeInvariant {
                         deliveries.stream()
                                 .filter(entry -> entry.messageId().equals(message.id))
                                 .toList());
+                checkUniqueStart(message, deliveries);
                 checkReason(message);
                 MessageFacts same =
                         message.is(MessageState.DONE) ? deliveredContents.put(message.content.label(), message) : null;
@@ -134,10 +143,27 @@ final class OutcomeInvariant {
     }
 
     private void checkDeliveries(MessageFacts message, List<DeliveryLedger.Entry> deliveries) {
-        if (deliveries.size() != (message.is(MessageState.DONE) ? 1 : 0)) {
+        boolean triggered =
+                message.is(MessageState.DONE) && !message.is(MessageState.DONE, Reason.UNIQUE_INSTANCE_EXISTS);
+        if (deliveries.size() != (triggered ? 1 : 0)) {
             journal.report(message.violation("has " + deliveries.size() + " committed writes of its step"));
         } else if (deliveries.stream().anyMatch(entry -> !entry.label().equals(message.content.label()))) {
             journal.report(message.violation("was delivered with other content: " + deliveries));
+        } else if (deliveries.stream().anyMatch(entry -> !entry.key().equals(message.content.key()))) {
+            journal.report(message.violation("was delivered to another order or tenant: " + deliveries));
+        }
+    }
+
+    private void checkUniqueStart(MessageFacts message, List<DeliveryLedger.Entry> all) {
+        if (message.content.receiver() == Receiver.CONTRACT && message.is(MessageState.DONE)) {
+            long instances = all.stream()
+                    .filter(entry -> entry.key().equals(message.content.key()))
+                    .count();
+            if (instances != 1) {
+                journal.report(message.violation("belongs to a unique start with " + instances + " instances"));
+            }
+        } else if (message.is(MessageState.DONE, Reason.UNIQUE_INSTANCE_EXISTS)) {
+            journal.report(message.violation("has no unique start"));
         }
     }
 
@@ -159,7 +185,8 @@ final class OutcomeInvariant {
         return message.discardedByOperator
                 || (hasExpired(message)
                         ? message.channel.spec.discardsExpired()
-                        : message.wasEdited() && isDuplicate(message));
+                        : (message.wasEdited() || message.content.receiver() == Receiver.RETURNS)
+                                && isDuplicate(message));
     }
 
     private boolean isParkedRightly(MessageFacts message) {
@@ -170,8 +197,7 @@ final class OutcomeInvariant {
                     case NO_MATCH -> !channel.discardsExpired(); // its time was checked when it was first seen
                     case PARKED_BY_OPERATOR -> message.parkedByOperator;
                     case UNREADABLE -> !message.content.readable();
-                    case DUPLICATE_CONFLICT ->
-                        !message.rivalsFor(message.content.ref()).isEmpty() && !message.conflictAccepted;
+                    case DUPLICATE_CONFLICT -> mayConflict(message) && !message.conflictAccepted;
                     case PROCESS_FAILED ->
                         channel.givesUp()
                                 && (journal.nodeWasStopped

@@ -16,7 +16,8 @@ final class RandomSteps {
         this.script = script;
         this.dice = script.dice;
         this.channel = script.channel;
-        this.keys = List.of(dice.newKey(), dice.newKey());
+        String key = dice.newKey();
+        this.keys = List.of(key, channel.tenants() ? Tenants.twin(key) : dice.newKey());
     }
 
     List<Step> some() {
@@ -62,7 +63,7 @@ final class RandomSteps {
 
     private Message message() {
         Fault fault = dice.percent(25) ? dice.oneOf(List.of(Fault.values())) : Fault.NONE;
-        Message message = script.message(dice.oneOf(keys), dice.oneOf(Receiver.allEvents()), fault);
+        Message message = script.message(dice.oneOf(keys), dice.oneOf(Receiver.ordinaryEvents()), fault);
         return dice.percent(5) ? Script.padded(message, Content.LARGE) : message;
     }
 

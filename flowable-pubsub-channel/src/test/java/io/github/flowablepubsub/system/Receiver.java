@@ -12,7 +12,13 @@ enum Receiver {
     /** A start event: always there. */
     INTAKE("ordered"),
     SHIPPING("packed", "shipped"),
-    BILLING("paid");
+    BILLING("paid"),
+    /** A unique start, whose instance runs until the history ends. */
+    CONTRACT("signed"),
+    /** A start event that shares its event with a suspended process. Each channel broadcasts that event without a buffer. */
+    BROADCAST("announced"),
+    /** A start event whose event is deployed during a history. */
+    RETURNS("returned");
 
     /** The bean that each process calls with each message. */
     static final String STEP_BEAN = "recordDelivery";
@@ -27,10 +33,15 @@ enum Receiver {
         return List.of(events.split(" ", -1));
     }
 
-    static List<String> allEvents() {
-        return Stream.of(values())
+    /** The events that any step may publish. Those of the other receivers need an episode of {@link ModelChanges}. */
+    static List<String> ordinaryEvents() {
+        return Stream.of(INTAKE, SHIPPING, BILLING)
                 .flatMap(receiver -> receiver.events().stream())
                 .toList();
+    }
+
+    boolean isStartEvent() {
+        return this != SHIPPING && this != BILLING;
     }
 
     static Receiver of(String event) {
@@ -51,15 +62,21 @@ enum Receiver {
                 .formatted(event);
     }
 
-    String bpmn() {
+    /** Returns the process element. One file may have several, so the ids of a start event's process begin with its key. */
+    String process(String key) {
+        return "<process id=\"%s\">%s</process>".formatted(key, isStartEvent() ? started(key) : loop());
+    }
+
+    private String started(String key) {
+        return "<startEvent id=\"%s-start\">%s</startEvent>".formatted(key, subscription(events().get(0)))
+                + Models.service(key + "-record", STEP_BEAN)
+                + "<%s id=\"%s-end\"/>".formatted(this == CONTRACT ? "receiveTask" : "endEvent", key)
+                + Models.flow(key + "-start", key + "-record")
+                + Models.flow(key + "-record", key + "-end");
+    }
+
+    private String loop() {
         String step = Models.service("record", STEP_BEAN);
-        if (this == INTAKE) {
-            String start = "<startEvent id=\"start\">" + subscription(events().get(0)) + "</startEvent>";
-            return Models.definitions(
-                    name(),
-                    start + step + "<endEvent id=\"end\"/>" + Models.flow("start", "record")
-                            + Models.flow("record", "end"));
-        }
         StringBuilder loop = new StringBuilder("<startEvent id=\"start\"/>")
                 .append("<receiveTask id=\"wait\">" + subscription(events().get(0)) + "</receiveTask>")
                 .append(step)
@@ -69,7 +86,7 @@ enum Receiver {
                             .formatted(event, subscription(event)))
                     .append(Models.flow(event, "record"));
         }
-        return Models.definitions(name(), loop.toString());
+        return loop.toString();
     }
 
     private String subscription(String event) {
@@ -82,10 +99,13 @@ enum Receiver {
                   <flowable:eventOutParameter source="messageId" target="messageId" transient="true"/>
                 </extensionElements>
                 """
-                .formatted(
-                        event,
-                        this == INTAKE
-                                ? ""
-                                : "<flowable:eventCorrelationParameter name=\"order\" value=\"${order}\"/>");
+                .formatted(event, correlation());
+    }
+
+    private String correlation() {
+        if (this == CONTRACT) {
+            return "<flowable:startEventCorrelationConfiguration>storeAsUniqueReferenceId</flowable:startEventCorrelationConfiguration>";
+        }
+        return isStartEvent() ? "" : "<flowable:eventCorrelationParameter name=\"order\" value=\"${order}\"/>";
     }
 }

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.system;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.testdb.Database;
@@ -26,6 +28,15 @@ record Row(long id, MessageState state, @Nullable Reason reason) {
                 return rows;
             }
         });
+    }
+
+    /** Counts, for each message id, the discarded rows that have given way to a redelivery. */
+    static Multiset<String> replays(Map<String, Row> rows) {
+        Multiset<String> ids = HashMultiset.create();
+        rows.keySet().stream()
+                .filter(id -> id.contains("#discarded-"))
+                .forEach(id -> ids.add(id.substring(0, id.indexOf('#'))));
+        return ids;
     }
 
     @Override

@@ -52,7 +52,7 @@ interface Step {
     record StartInstances(ChannelSpec channel, Receiver receiver, List<String> keys, int node) implements Step {
         @Override
         public void playOn(Driver driver) {
-            keys.forEach(key -> driver.startInstance(receiver, key, node));
+            keys.forEach(key -> driver.startInstance(channel, receiver, receiver.name(), key, node));
         }
     }
 
@@ -159,6 +159,14 @@ interface Step {
         @Override
         public void playOn(Driver driver) {
             driver.duringOutage(channel, () -> meanwhile.forEach(step -> step.playOn(driver)));
+        }
+    }
+
+    /** Inserts into the inbox fail on both nodes while these steps happen. That excuses no nack. */
+    record DiskFull(List<Step> meanwhile) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.withFullDisk(() -> meanwhile.forEach(step -> step.playOn(driver)));
         }
     }
 

@@ -1,0 +1,87 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.flowable.engine.repository.ProcessDefinition;
+
+/** The processes and events of {@link Receiver}, and those that come and go during a history. */
+final class Deployments {
+
+    /** A suspended process with a start event for {@link Receiver#BROADCAST}'s event. */
+    private static final String RETIRED = "RETIRED";
+
+    private final List<String> lateEvents = new ArrayList<>();
+
+    /** Deploys all processes with a start event in one file, and the others in a file each. */
+    Deployments(Node node) {
+        Stream.of(Receiver.values())
+                .filter(receiver -> receiver != Receiver.RETURNS)
+                .flatMap(receiver -> receiver.events().stream())
+                .forEach(event -> node.deployEvents(Map.of(event + ".event", Receiver.eventFile(event))));
+        StringBuilder starts = new StringBuilder();
+        for (Receiver receiver : Receiver.values()) {
+            if (receiver.isStartEvent()) {
+                starts.append(receiver.process(receiver.name()));
+            } else {
+                node.deployProcess(file(receiver.process(receiver.name())));
+            }
+        }
+        node.deployProcess(file(starts + Receiver.BROADCAST.process(RETIRED)));
+        node.engine.getRepositoryService().suspendProcessDefinitionByKey(RETIRED);
+    }
+
+    private static String file(String processes) {
+        return Models.definitions("none", "").replace("<process id=\"none\"></process>", processes);
+    }
+
+    /** Deploys the event of {@link Receiver#RETURNS}, unless this history has done so. */
+    void deployLateEvent(Node node) {
+        if (lateEvents.isEmpty()) {
+            String event = Receiver.RETURNS.events().get(0);
+            lateEvents.add(node.events()
+                    .createDeployment()
+                    .addEventDefinition(event + ".event", Receiver.eventFile(event))
+                    .deploy()
+                    .getId());
+        }
+    }
+
+    /** Deploys a copy of a receiver's process, from which one order's instance is migrated later. */
+    static ProcessDefinition deployOldVersion(Node node, Receiver receiver, String key) {
+        node.deployProcess(file(receiver.process(oldVersion(key))));
+        return definition(node, oldVersion(key));
+    }
+
+    /** Migrates an instance to its receiver's present process, and deletes the deployment that it came from. */
+    static void migrateAndDelete(Node node, Receiver receiver, String key, String instance) {
+        node.engine
+                .getProcessMigrationService()
+                .createProcessInstanceMigrationBuilder()
+                .migrateToProcessDefinition(definition(node, receiver.name()).getId())
+                .migrate(instance);
+        node.engine
+                .getRepositoryService()
+                .deleteDeployment(definition(node, oldVersion(key)).getDeploymentId());
+    }
+
+    private static String oldVersion(String key) {
+        return "old-" + key;
+    }
+
+    static ProcessDefinition definition(Node node, String processKey) {
+        return node.engine
+                .getRepositoryService()
+                .createProcessDefinitionQuery()
+                .processDefinitionKey(processKey)
+                .singleResult();
+    }
+
+    void clear(Node node) {
+        lateEvents.forEach(node.events()::deleteDeployment);
+        lateEvents.clear();
+    }
+}

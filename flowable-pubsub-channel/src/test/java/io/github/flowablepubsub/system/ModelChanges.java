@@ -1,0 +1,156 @@
+package io.github.flowablepubsub.system;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Episodes in which models, tenants and receivers change. Each has keys of its own. */
+final class ModelChanges {
+
+    private final Script script;
+    private final Dice dice;
+    private final ChannelSpec channel;
+
+    ModelChanges(Script script) {
+        this.script = script;
+        this.dice = script.dice;
+        this.channel = script.channel;
+    }
+
+    /** One of those that the channel's options allow. Those that need a rare option are listed more than once. */
+    List<Step> some() {
+        List<Runnable> possible =
+                new ArrayList<>(List.of(this::migration, this::suspension, this::uniqueStart, this::retiredProcess));
+        if (!channel.afterCorrelation() && !channel.expires()) {
+            possible.addAll(Collections.nCopies(channel.tenants() && channel.deduplicates() ? 6 : 1, this::lateEvent));
+        }
+        if (!channel.afterCorrelation() && channel.deduplicates()) {
+            possible.addAll(Collections.nCopies(2, this::realMessageAfterCorrection));
+        }
+        if (channel.discardsExpired()) {
+            possible.addAll(Collections.nCopies(4, this::seekAfterExpiry));
+        }
+        dice.oneOf(possible).run();
+        return script.steps();
+    }
+
+    /** The instance keeps the subscriptions of its deleted version until its first message. */
+    private void migration() {
+        String key = dice.newKey();
+        script.add(new StartOnOldVersion(channel, key, dice.node()));
+        script.add(new MigrateAndDelete(channel, key, dice.node()));
+        publishWhileSuspended(key);
+    }
+
+    private void suspension() {
+        String key = dice.newKey();
+        script.start(Receiver.SHIPPING, key);
+        publishWhileSuspended(key);
+    }
+
+    private void publishWhileSuspended(String key) {
+        script.add(new Suspend(channel, key, dice.node()));
+        script.publish(
+                script.message(key, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE),
+                script.message(key, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE));
+        script.elapse(150);
+        script.add(new Activate(channel, key, dice.node()));
+    }
+
+    /** Its process is not the first of its file. */
+    private void uniqueStart() {
+        for (String key : keyOfEachTenant()) {
+            script.publish(script.message(key, "signed", Fault.SLOW), script.message(key, "signed", Fault.NONE));
+        }
+    }
+
+    private void retiredProcess() {
+        script.publish(script.burst(2, "announced", Fault.NONE));
+    }
+
+    /** The tenants use the same deduplication key, and the publisher repeats a message after the deployment. */
+    private void lateEvent() {
+        String ref = dice.newMessageName();
+        List<Message> early = keyOfEachTenant().stream()
+                .map(key -> script.message(
+                        Content.of(dice.newMessageName(), key, "returned").withRef(ref)))
+                .toList();
+        script.publish(early);
+        script.elapse(150);
+        script.add(new DeployLateEvent(channel, dice.node()));
+        if (channel.deduplicates()) {
+            script.publish(script.message(early.get(0).content()));
+        }
+    }
+
+    private List<String> keyOfEachTenant() {
+        String key = dice.newKey();
+        return channel.tenants() ? List.of(key, Tenants.twin(key)) : List.of(key);
+    }
+
+    /** An operator corrects a message that had another order's deduplication key. Then that order's own message comes. */
+    private void realMessageAfterCorrection() {
+        Message mistyped = script.message(dice.newKey(), "paid", Fault.NONE);
+        Content corrected = mistyped.content().corrected(dice.newKey());
+        script.publish(mistyped);
+        script.elapse(150);
+        script.edit(mistyped, corrected.withRef(corrected.label()));
+        script.publish(
+                script.message(mistyped.content().labelled(dice.newMessageName())), script.message(mistyped.content()));
+    }
+
+    private void seekAfterExpiry() {
+        List<Message> early = script.burst(2, "paid", Fault.NONE);
+        script.publish(early);
+        script.elapse(Episodes.BEYOND_TIME_TO_LIVE);
+        script.startReceiversOf(early.subList(0, 1));
+        script.add(new Step.Redeliver(channel, true));
+    }
+
+    /** A step on the {@link Receiver#SHIPPING} instance of one key. */
+    private interface InstanceStep extends Step {
+        String key();
+
+        @Override
+        default List<String> keys() {
+            return List.of(key());
+        }
+    }
+
+    record StartOnOldVersion(ChannelSpec channel, String key, int node) implements InstanceStep {
+        @Override
+        public void playOn(Driver driver) {
+            var old = Deployments.deployOldVersion(driver.cluster.node(node), Receiver.SHIPPING, key);
+            driver.startInstance(channel, Receiver.SHIPPING, old.getKey(), key, node);
+        }
+    }
+
+    record MigrateAndDelete(ChannelSpec channel, String key, int node) implements InstanceStep {
+        @Override
+        public void playOn(Driver driver) {
+            Deployments.migrateAndDelete(
+                    driver.cluster.node(node), Receiver.SHIPPING, key, driver.instance(Receiver.SHIPPING, key));
+        }
+    }
+
+    record Suspend(ChannelSpec channel, String key, int node) implements InstanceStep {
+        @Override
+        public void playOn(Driver driver) {
+            driver.suspend(Receiver.SHIPPING, key, node);
+        }
+    }
+
+    record Activate(ChannelSpec channel, String key, int node) implements InstanceStep {
+        @Override
+        public void playOn(Driver driver) {
+            driver.activate(Receiver.SHIPPING, key, node);
+        }
+    }
+
+    record DeployLateEvent(ChannelSpec channel, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster.deployments.deployLateEvent(driver.cluster.node(node));
+        }
+    }
+}

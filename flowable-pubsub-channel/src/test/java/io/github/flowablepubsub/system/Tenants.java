@@ -1,0 +1,30 @@
+package io.github.flowablepubsub.system;
+
+/**
+ * The two tenants of a channel with tenant detection. A history's key stands for an order of one tenant: {@code k1} is an order of the north, and {@code k1@south} the south's order with the same number. All models belong to the default tenant.
+ */
+final class Tenants {
+
+    private static final String NORTH = "north";
+    private static final String SOUTH = "south";
+    private static final String SUFFIX = "@" + SOUTH;
+
+    private Tenants() {}
+
+    /** Returns the key of the other tenant's order with the same number. */
+    static String twin(String northernKey) {
+        return northernKey + SUFFIX;
+    }
+
+    static String tenant(String key) {
+        return key.endsWith(SUFFIX) ? SOUTH : NORTH;
+    }
+
+    static String order(String key) {
+        return key.replace(SUFFIX, "");
+    }
+
+    static String key(String order, String tenant) {
+        return SOUTH.equals(tenant) ? twin(order) : order;
+    }
+}
