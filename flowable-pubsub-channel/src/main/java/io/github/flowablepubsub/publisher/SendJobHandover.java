@@ -3,6 +3,7 @@ package io.github.flowablepubsub.publisher;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEntityEvent;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.impl.cfg.TransactionContext;
@@ -17,6 +18,14 @@ import org.flowable.job.service.impl.persistence.entity.JobEntity;
  * before the database has confirmed the commit.
  */
 final class SendJobHandover extends AbstractFlowableEngineEventListener {
+
+    /** Who has the job. An earlier callback may be slow rather than failed, and the job must not go both ways. */
+    private enum Taker {
+        NOBODY,
+        EXECUTOR,
+        RELEASE
+    }
+
     private final SendJobLocks locks;
 
     SendJobHandover(SendJobLocks locks) {
@@ -31,16 +40,33 @@ final class SendJobHandover extends AbstractFlowableEngineEventListener {
                 && event.getEntity() instanceof JobEntity job
                 && SendJobs.isSend(job)
                 && job.getLockOwner() != null) {
-            AtomicBoolean handedOver = new AtomicBoolean();
-            AtomicBoolean failed = new AtomicBoolean();
-            Future<?> release = locks.releaseNew(job, handedOver::get, () -> !failed.get());
+            AtomicReference<Taker> taker = new AtomicReference<>(Taker.NOBODY);
+            AtomicBoolean ended = new AtomicBoolean();
+            Future<?> release = locks.releaseNew(job, () -> take(taker, Taker.RELEASE), () -> !ended.get());
             // Flowable registers its callback next, so both run or neither does.
             transaction.addTransactionListener(TransactionState.COMMITTED, context -> {
-                handedOver.set(true);
-                release.cancel(false);
+                ended.set(true);
+                if (take(taker, Taker.EXECUTOR)) {
+                    release.cancel(false);
+                } else {
+                    skipHandover(job);
+                }
             });
             // A commit that was not confirmed is reported as a rollback too, so the job may still exist.
-            transaction.addTransactionListener(TransactionState.ROLLED_BACK, context -> failed.set(true));
+            transaction.addTransactionListener(TransactionState.ROLLED_BACK, context -> ended.set(true));
         }
+    }
+
+    private static boolean take(AtomicReference<Taker> taker, Taker wanted) {
+        return taker.compareAndSet(Taker.NOBODY, wanted) || taker.get() == wanted;
+    }
+
+    /**
+     * Changes the entity, which is no longer written, so that Flowable's callback does not run the job a second time.
+     * That run would find the job gone, and leave the process instance locked.
+     */
+    private static void skipHandover(JobEntity job) {
+        job.setDeleted(true);
+        job.setExclusive(false); // Flowable 6 runs it anyway, but then without the lock
     }
 }

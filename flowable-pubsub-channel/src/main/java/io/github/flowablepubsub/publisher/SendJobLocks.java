@@ -33,6 +33,9 @@ final class SendJobLocks implements EngineLifecycleListener {
     /** Leaves Flowable the time to release the locks itself. */
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
+    /** How long a new job may take to reach the executor. A released one has to wait for the next acquisition. */
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Duration MAX_DELAY = Duration.ofSeconds(20);
 
     private final ProcessEngineConfigurationImpl engine;
@@ -50,7 +53,7 @@ final class SendJobLocks implements EngineLifecycleListener {
 
     /** Releases whatever locks an attempt that has ended may have left on its job and process instance. */
     void release(JobEntity attempt) {
-        var unused = untilDone(attempt, () -> {
+        var unused = untilDone(attempt, FIRST_DELAY, () -> {
             releaseJob(attempt);
             releaseInstance(attempt);
             return true;
@@ -63,7 +66,7 @@ final class SendJobLocks implements EngineLifecycleListener {
      */
     void releaseInstanceOf(JobEntity attempt) {
         if (attempt.getLockExpirationTime() != null) {
-            var unused = untilDone(attempt, () -> {
+            var unused = untilDone(attempt, FIRST_DELAY, () -> {
                 releaseInstance(attempt);
                 return true;
             });
@@ -73,16 +76,15 @@ final class SendJobLocks implements EngineLifecycleListener {
     /**
      * Releases a new job that is committed, but not handed to the executor.
      *
-     * @param isPending whether the job's transaction may still commit
+     * @param take takes the job from the executor; returns false if the executor has it already
+     * @param isPending whether the job's transaction is still open
      * @return the first check, which the caller may cancel after the handover
      */
-    Future<?> releaseNew(JobEntity job, BooleanSupplier isHandedOver, BooleanSupplier isPending) {
-        return untilDone(job, () -> {
+    Future<?> releaseNew(JobEntity job, BooleanSupplier take, BooleanSupplier isPending) {
+        return untilDone(job, HANDOVER_TIMEOUT, () -> {
             boolean pending = isPending.getAsBoolean(); // before the query, which then sees the commit
             boolean committed = jobs.getJobService().findJobById(job.getId()) != null;
-            if (isHandedOver.getAsBoolean()) {
-                return true;
-            } else if (committed) {
+            if (committed && take.getAsBoolean()) {
                 releaseJob(job);
             }
             return committed || !pending;
@@ -94,7 +96,7 @@ final class SendJobLocks implements EngineLifecycleListener {
         if (job != null && isLockOf(seen, job.getLockOwner(), job.getLockExpirationTime())) {
             jobs.getJobManager().unacquire(job);
             log.info(
-                    "Send job {} of instance {} was left locked by a failure, and is released for the next acquisition",
+                    "Send job {} of instance {} is locked but does not run, and is released for the next acquisition",
                     job.getId(),
                     job.getProcessInstanceId());
         }
@@ -121,9 +123,9 @@ final class SendJobLocks implements EngineLifecycleListener {
     }
 
     /** Runs the work in a transaction, with exponential backoff, until it returns true or the lock has expired. */
-    private Future<?> untilDone(JobEntity job, BooleanSupplier work) {
+    private Future<?> untilDone(JobEntity job, Duration delay, BooleanSupplier work) {
         Instant expiry = now().plusMillis(jobs.getAsyncExecutor().getAsyncJobLockTimeInMillis());
-        return schedule(job.getId(), work, FIRST_DELAY, expiry);
+        return schedule(job.getId(), work, delay, expiry);
     }
 
     private Future<?> schedule(String job, BooleanSupplier work, Duration delay, Instant expiry) {

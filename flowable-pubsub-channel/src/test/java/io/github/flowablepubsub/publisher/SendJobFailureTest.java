@@ -3,6 +3,7 @@ package io.github.flowablepubsub.publisher;
 import static io.github.flowablepubsub.lab.BillingLab.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.InterceptedDataSource.Call;
 import io.github.flowablepubsub.lab.InterceptedDataSource.Interceptor;
@@ -14,8 +15,10 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import io.grpc.Status;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,6 +49,8 @@ class SendJobFailureTest {
     private static final Interceptor NO_FAULT = call -> {};
     private static final AtomicInteger NAMES = new AtomicInteger();
 
+    private static final BillingLab.Gate CALLBACK = new BillingLab.Gate();
+
     private static volatile Interceptor fault = NO_FAULT;
     private static FaultyPubSub pubSub;
     private static Node node;
@@ -62,14 +67,23 @@ class SendJobFailureTest {
                 .addTransactionListener(TransactionState.COMMITTED, context -> {
                     throw new IllegalStateException("the callback failed");
                 });
+        JavaDelegate blockAfterCommit = execution -> Context.getTransactionContext()
+                .addTransactionListener(TransactionState.COMMITTED, context -> CALLBACK.pass());
         JavaDelegate reject = execution -> {
             throw new IllegalStateException("the step failed");
         };
         node = Node.start(database, Node.settings(pubSub.server.endpoint()), engine -> {
             engine.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> fault.on(call)));
             engine.setIdGenerator(new StrongUuidGenerator());
-            engine.setBeans(
-                    Map.of("failAfterCommit", failAfterCommit, "reject", reject, "idleTimeout", new IdleTimeout()));
+            engine.setBeans(Map.of(
+                    "failAfterCommit",
+                    failAfterCommit,
+                    "blockAfterCommit",
+                    blockAfterCommit,
+                    "reject",
+                    reject,
+                    "idleTimeout",
+                    new IdleTimeout()));
         });
         node.deployEvents(Map.of("sent.event", Models.event("sent"), "e.event", Models.EVENT));
         jobs = node.engine.getManagementService();
@@ -240,6 +254,28 @@ class SendJobFailureTest {
 
         awaitEnd(instance);
         assertThat(pubSub.server.published(name)).hasSize(1);
+    }
+
+    /** A second run would find the job gone, and Flowable would then leave the process instance locked. */
+    @Test
+    void aJobThatWasReleasedDuringASlowCallbackRunsOnce() {
+        deploy("{}", Models.service("bill", "blockAfterCommit"), send("first"), Models.userTask("review"));
+        AtomicInteger runs = new AtomicInteger();
+        fault = call -> {
+            if (call.isStatement("update act_ru_execution set lock_time_ = ?") && call.done()) {
+                runs.incrementAndGet();
+            }
+        };
+
+        CompletableFuture<String> start = CompletableFuture.supplyAsync(this::startOrder);
+        try {
+            soon().until(() -> node.engine.getTaskService().createTaskQuery().count() == 1);
+        } finally {
+            CALLBACK.open();
+        }
+        start.join();
+
+        soon().during(Duration.ofSeconds(1)).until(() -> runs.get() == 1);
     }
 
     /** PostgreSQL ends the job's session while it publishes. Spring then throws the failure of the rollback. */
