@@ -73,6 +73,11 @@ public final class Compression {
         return isGzip(UnsafeByteOperations.unsafeWrap(bytes)) ? inflate(bytes, limits) : bytes;
     }
 
+    /** Inflates only zlib, whose checksum tells it from binary data that begins like it. */
+    static byte[] inflateZlib(byte[] bytes, Limits limits) {
+        return isGzip(UnsafeByteOperations.unsafeWrap(bytes)) ? bytes : inflate(bytes, limits);
+    }
+
     private static boolean isGzip(ByteString body) {
         return body.startsWith(GZIP_MAGIC);
     }

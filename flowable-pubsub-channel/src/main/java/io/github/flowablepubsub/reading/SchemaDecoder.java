@@ -59,8 +59,10 @@ public record SchemaDecoder(
     @Override
     public Body open(byte[] body, Map<String, String> attributes, Limits limits) {
         TopicSchema writer = writer(attributes.get(REVISION));
-        // A body that Pub/Sub has validated against the schema is never compressed, even if it begins like gzip.
-        byte[] data = attributes.containsKey(ENCODING) ? body : Compression.inflate(body, limits);
+        // A body that Pub/Sub has validated is never gzip, even if it begins like it. But a transform may add zlib.
+        byte[] data = attributes.containsKey(ENCODING)
+                ? Compression.inflateZlib(body, limits)
+                : Compression.inflate(body, limits);
         String encoding = attributes.getOrDefault(ENCODING, defaultEncoding);
         if (encoding.equalsIgnoreCase("binary")) {
             return new TreeBody(writer.binary(data, limits), limits);
