@@ -2,6 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import static io.github.flowablepubsub.lab.BillingLab.soon;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
@@ -228,6 +229,10 @@ class SendJobFailureTest {
     @ParameterizedTest
     @ValueSource(strings = {"update act_ru_execution set lock_time_", DELETE_JOB})
     void aCommitWhoseConfirmationIsLostLeavesNoJobLocked(String statement) {
+        assumeTrue(
+                statement.equals(DELETE_JOB)
+                        || ExecuteAsyncRunnable.class.getResource("JobExecutionObservation.class") != null,
+                "Flowable reports a failed lock only from 7.2 on");
         deploy("{}", send("first"), send("second"));
         fault = call -> {
             if (call.isCommitOf(statement) && call.done() && isInJob()) {
