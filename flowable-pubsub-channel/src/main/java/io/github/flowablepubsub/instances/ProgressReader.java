@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Progress;
+import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
@@ -50,6 +51,7 @@ final class ProgressReader {
     private final String instance;
     private final ActivityTable activities;
     private final Process process;
+private final Timeline.Status status;
     private final BpmnDrawing.Result drawing;
 
     private ProgressReader(InboxSession session, ChannelRegistry channels, InstanceRow row, Process process) {
@@ -59,6 +61,7 @@ final class ProgressReader {
         this.instance = row.id();
         this.activities = row.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
         this.process = process;
+this.status = Timeline.Status.valueOf(row.status());
         this.drawing = BpmnDrawing.of(ProcessDefinitionUtil.getBpmnModel(row.definition()), process);
     }
 
@@ -99,7 +102,7 @@ final class ProgressReader {
                                 || path.contains(flow.getTargetRef())))
                 .toList();
         List<String> interrupted = visits.values().stream()
-                .filter(visit -> visit.interrupted() > 0)
+                .filter(this::wasCutShort)
                 .map(Visit::activity)
                 .filter(id -> element(id) instanceof FlowNode node && !isListener(node) && !path.contains(id))
                 .toList();
@@ -109,7 +112,13 @@ final class ProgressReader {
         return new Progress(drawing.xml(), names(mentioned), path, flows, tokens, calls(), interrupted);
     }
 
-    private @Nullable FlowElement element(String id) {
+    /** The engine does not record a reason for each activity of a called instance that it cancels. */
+private boolean wasCutShort(Visit visit) {
+ boolean endedEarly = status == Timeline.Status.CANCELLED || status == Timeline.Status.TERMINATED;
+ return visit.cancelled() > visit.dropped() || (endedEarly && visit.dropped() == 0);
+}
+
+private @Nullable FlowElement element(String id) {
         return process.getFlowElement(id, true);
     }
 

@@ -45,9 +45,10 @@ public interface ProgressMapper {
     /**
      * The runs of one activity or sequence flow.
      *
-     * @param interrupted the cancelled runs, except for the branches that an event-based gateway has dropped
+     * @param cancelled the runs that have a delete reason
+     * @param dropped those of them that an event-based gateway has cancelled
      */
-    record Visit(String activity, Long completed, Long interrupted) {}
+    record Visit(String activity, Long completed, Long cancelled, Long dropped) {}
 
     /** Returns the activities and sequence flows that an instance has begun, in the order of their first visit. */
     List<Visit> visits(ActivityTable table, String instance);

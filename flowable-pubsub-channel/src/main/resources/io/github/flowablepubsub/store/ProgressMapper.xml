@@ -36,7 +36,7 @@
 
     <select id="visits" resultType="io.github.flowablepubsub.store.ProgressMapper$Visit" flushCache="true">
         select ACT_ID_, count(case when DELETE_REASON_ is null then END_TIME_ end) COMPLETED_,
-            count(nullif(DELETE_REASON_, 'event based gateway cancel')) INTERRUPTED_
+            count(DELETE_REASON_) CANCELLED_, count(case when DELETE_REASON_ = 'event based gateway cancel' then 1 end) DROPPED_
         from ${prefix}${table} where PROC_INST_ID_ = #{instance}
         group by ACT_ID_ order by min(START_TIME_), min(TRANSACTION_ORDER_)
     </select>
