@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -67,19 +68,21 @@ record AuditTrail(InboxSession session) {
     }
 
     /**
-     * Returns the first entry of a bulk operation that an action continues. Refuses another operation, in whose line of
-     * the audit trail the action would be hidden.
+     * Refuses to continue another bulk operation, in whose line of the audit trail the action would be hidden. It throws
+     * outside its transaction, which would wrap the exception.
      */
-    AuditEntry requireOwn(long operation, OperatorAction action) {
-        return entry(operation)
+    static void requireOwn(InboxTransactions transactions, long operation, OperatorAction action) {
+        boolean own = transactions
+                .call(session -> new AuditTrail(session).entry(operation))
                 .filter(first -> beginsBulk(first)
                         && first.action().equals(action.kind().name())
                         && action.actor().equals(first.actor())
                         && Objects.equals(action.why(), first.why()))
-                .orElseThrow(
-                        () -> new IllegalArgumentException(
-                                "operation is " + operation
-                                        + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one"));
+                .isPresent();
+        if (!own) {
+            throw new IllegalArgumentException("operation is " + operation
+                    + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
+        }
     }
 
     /** Returns the id of the newest bulk operation that began with this message. */

@@ -91,8 +91,7 @@ final class BulkRepair {
      */
     InboxBulk selected(Collection<Long> ids, @Nullable Long continued) {
         if (continued != null) {
-            OperatorAction action = new OperatorAction(kind, actor, why);
-            transactions.call(session -> new AuditTrail(session).requireOwn(continued, action));
+            AuditTrail.requireOwn(transactions, continued, new OperatorAction(kind, actor, why));
         }
         operation = continued;
         List<Long> ordered = ids.stream()

@@ -56,7 +56,7 @@ final class JobRetry {
      */
     FailedJobs.Retried retryJobs(Collection<String> jobs, @Nullable Long continued, OperatorAction action) {
         if (continued != null) {
-            transactions.call(session -> new AuditTrail(session).requireOwn(continued, action));
+            AuditTrail.requireOwn(transactions, continued, action);
         }
         Set<String> distinct = new LinkedHashSet<>(jobs);
         Long operation = continued;
