@@ -51,7 +51,7 @@ final class ProgressReader {
     private final String instance;
     private final ActivityTable activities;
     private final Process process;
-private final Timeline.Status status;
+    private final Timeline.Status status;
     private final BpmnDrawing.Result drawing;
 
     private ProgressReader(InboxSession session, ChannelRegistry channels, InstanceRow row, Process process) {
@@ -61,7 +61,7 @@ private final Timeline.Status status;
         this.instance = row.id();
         this.activities = row.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
         this.process = process;
-this.status = Timeline.Status.valueOf(row.status());
+        this.status = Timeline.Status.valueOf(row.status());
         this.drawing = BpmnDrawing.of(ProcessDefinitionUtil.getBpmnModel(row.definition()), process);
     }
 
@@ -113,12 +113,12 @@ this.status = Timeline.Status.valueOf(row.status());
     }
 
     /** The engine does not record a reason for each activity of a called instance that it cancels. */
-private boolean wasCutShort(Visit visit) {
- boolean endedEarly = status == Timeline.Status.CANCELLED || status == Timeline.Status.TERMINATED;
- return visit.cancelled() > visit.dropped() || (endedEarly && visit.dropped() == 0);
-}
+    private boolean wasCutShort(Visit visit) {
+        boolean endedEarly = status == Timeline.Status.CANCELLED || status == Timeline.Status.TERMINATED;
+        return visit.cancelled() > visit.dropped() || (endedEarly && visit.dropped() == 0);
+    }
 
-private @Nullable FlowElement element(String id) {
+    private @Nullable FlowElement element(String id) {
         return process.getFlowElement(id, true);
     }
 

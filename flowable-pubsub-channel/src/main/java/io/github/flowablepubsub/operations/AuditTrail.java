@@ -80,8 +80,9 @@ record AuditTrail(InboxSession session) {
                         && Objects.equals(action.why(), first.why()))
                 .isPresent();
         if (!own) {
-            throw new IllegalArgumentException("operation is " + operation
-                    + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
+            throw new IllegalArgumentException(
+                    "operation is " + operation
+                            + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
         }
     }
 

@@ -159,19 +159,22 @@ abstract class TimelineContract {
     }
 
     @Test
-void aCalledInstanceThatAnEventSubProcessCancelsIsInterruptedWhereItStood() {
- lab.node.deployProcess(Models.chain("packing", Models.userTask("pack"), Models.userTask("label")));
- lab.node.deployProcess(Models.process("withdrawn", call("warten", "packing"),
-   "<subProcess id='p' triggeredByEvent='true'><startEvent id='s' isInterrupting='true'>" + Models.eventOf("auftragAbgeschlossen") + "</startEvent></subProcess>"));
- String packing = calledBy(lab.startOrder("withdrawn", "w-1"));
+    void aCalledInstanceThatAnEventSubProcessCancelsIsInterruptedWhereItStood() {
+        lab.node.deployProcess(Models.chain("packing", Models.userTask("pack"), Models.userTask("label")));
+        lab.node.deployProcess(Models.process(
+                "withdrawn",
+                call("warten", "packing"),
+                "<subProcess id='p' triggeredByEvent='true'><startEvent id='s' isInterrupting='true'>"
+                        + Models.eventOf("auftragAbgeschlossen") + "</startEvent></subProcess>"));
+        String packing = calledBy(lab.startOrder("withdrawn", "w-1"));
 
- lab.inbox.messageInState(lab.publish("completions", Models.completion("w-1", 1)), "DONE");
+        lab.inbox.messageInState(lab.publish("completions", Models.completion("w-1", 1)), "DONE");
 
- assertThat(instance(packing).status()).isEqualTo(Timeline.Status.CANCELLED);
- assertThat(inbox.progress(packing).orElseThrow().interrupted()).containsExactly("pack");
-}
+        assertThat(instance(packing).status()).isEqualTo(Timeline.Status.CANCELLED);
+        assertThat(inbox.progress(packing).orElseThrow().interrupted()).containsExactly("pack");
+    }
 
-@Test
+    @Test
     void aRetriedSendHasTheTimeOfItsConfirmation_alsoAfterItsInstanceHasEnded() {
         lab.node.deployProcess(Models.chain("retried", send("ask", "late", AWAITS_REPLY, "")));
         String instance = lab.startOrder("retried", "r-1");
@@ -367,7 +370,8 @@ void aCalledInstanceThatAnEventSubProcessCancelsIsInterruptedWhereItStood() {
                 inbox.retryJobs(List.of("gone", members.retryable().get(0)), null, "erika", "fixed");
         assertThat(List.of(first.done(), first.others())).containsExactly(1, 1);
         assertThatThrownBy(() -> inbox.retryJobs(members.retryable(), first.operation(), "kermit", "fixed"))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("no bulk operation");
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("no bulk operation");
         inbox.retryJobs(members.retryable().subList(1, 2), first.operation(), "erika", "fixed");
         assertThat(inbox.auditOperations(Long.MAX_VALUE, 1).get(0).entries()).isEqualTo(2);
         assertThat(entries("j-1", Timeline.Action.class)).hasSize(1);

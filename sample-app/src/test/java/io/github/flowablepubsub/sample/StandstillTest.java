@@ -271,6 +271,7 @@ class StandstillTest {
         assertThat(verdict()).startsWith("1 failing message, ");
 
         failing.put("RMA-1001", "refund");
+        inbox.retry(inbox.get(held.id()).orElseThrow().seen(), "erika"); // skips the backoff
         soon().until(() -> inbox.failedJobs(1).counts().deadLettered() == 1);
         assertThat(verdict()).isEqualTo("1 failed job");
         assertThat(firstSentence("RMA-1001")).isEqualTo("The step “Refund” has failed, and is out of retries.");

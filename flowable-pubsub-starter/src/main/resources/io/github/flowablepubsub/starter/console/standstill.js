@@ -66,7 +66,12 @@ function troubledMessage({ messages }) {
     return aboutMessage(parked, `The ${nameOf(parked)} has arrived, but is parked.`);
   }
   const failing = messages.find(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"));
-  return failing && aboutMessage(failing, `The ${nameOf(failing)} has arrived, but its delivery fails.`);
+  return (
+    failing && {
+      ...aboutMessage(failing, `The ${nameOf(failing)} has arrived, but its delivery fails.`),
+      next: "Its page has the error. Fix the cause; the delivery is retried meanwhile.",
+    }
+  );
 }
 
 /**
