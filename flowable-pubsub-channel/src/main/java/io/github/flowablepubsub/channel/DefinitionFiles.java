@@ -59,11 +59,6 @@ public final class DefinitionFiles {
         });
     }
 
-    /** Calls {@link #install}. */
-    public static void stripMarksEarly(EventRegistryEngineConfiguration registry) {
-        install(registry);
-    }
-
     /** Nothing can refer to a field without a name, but Flowable accepts one, so deployed files may have it. */
     private static EventJsonConverter withoutNamelessFields(EventJsonConverter stock) {
         return new EventJsonConverter() {

@@ -46,7 +46,7 @@ public final class OutboundText {
     }
 
     /** Returns the text of an attribute. CloudEvents requires an offset in {@code ce-time}, so a local time gets the JVM's. */
-    public static String ofAttribute(String name, Object value) {
+    private static String ofAttribute(String name, Object value) {
         return of(
                 name.equals("ce-time") && value instanceof LocalDateTime time
                         ? time.atZone(ZoneId.systemDefault())
