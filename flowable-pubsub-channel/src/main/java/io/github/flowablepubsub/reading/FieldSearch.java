@@ -2,8 +2,10 @@ package io.github.flowablepubsub.reading;
 
 import com.google.common.base.CharMatcher;
 import io.github.flowablepubsub.support.NearMiss;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +33,12 @@ final class FieldSearch {
     private final Map<String, List<String>> found = new HashMap<>();
 
     /** The names of the members at each beginning of the expected paths. */
-    private final Map<List<String>, Set<String>> members = new HashMap<>();
+    private final Map<PathTree, Set<String>> members = new HashMap<>();
+
+    private final PathTree expected = new PathTree();
+
+    /** The nodes of the expected paths that match each level of the current path. */
+    private final Deque<List<PathTree>> matching = new ArrayDeque<>();
 
     FieldSearch(Collection<String> fields) {
         wanted = fields.stream().map(FieldSearch::normalize).collect(Collectors.toSet());
@@ -44,20 +51,27 @@ final class FieldSearch {
 
     /** Registers a path, by its steps, for which {@link #nearMiss} will be asked. */
     void expect(List<String> steps) {
-        for (int i = 0; i < steps.size(); i++) {
-            members.putIfAbsent(steps.subList(0, i), new LinkedHashSet<>());
+        PathTree parent = expected;
+        for (String step : steps) {
+            members.putIfAbsent(parent, new LinkedHashSet<>());
+            parent = child(parent, step);
         }
+    }
+
+    private static PathTree child(PathTree parent, String step) {
+        return parent.child(isAnyElement(step) ? PathTree.ANY : step);
     }
 
     /** Descends into a member, or into an array element if the name is null. The first call is for the body itself. */
     void enter(@Nullable String name) {
-        if (name != null) {
-            members.forEach((parent, names) -> {
-                if (names.size() < MAX_MEMBERS && isAt(parent)) {
-                    names.add(name);
-                }
-            });
+        List<PathTree> parents = matching.isEmpty() ? List.of() : matching.element();
+        for (PathTree parent : parents) {
+            Set<String> names = members.get(parent);
+            if (name != null && names != null && names.size() < MAX_MEMBERS) {
+                names.add(name);
+            }
         }
+        matching.push(matching.isEmpty() ? List.of(expected) : PathTree.descend(parents, name));
         path.add(name == null ? "*" : name);
         String key = name == null ? "" : normalize(name);
         if (wanted.contains(key)) {
@@ -68,18 +82,6 @@ final class FieldSearch {
         }
     }
 
-    private boolean isAt(List<String> steps) {
-        if (steps.size() != path.size() - 1) {
-            return false;
-        }
-        for (int i = 0; i < steps.size(); i++) {
-            if (!steps.get(i).equals(path.get(i + 1)) && !isAnyElement(steps.get(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private static boolean isAnyElement(String step) {
         return step.equals("*") || DIGITS.matchesAllOf(step);
     }
@@ -87,11 +89,12 @@ final class FieldSearch {
     /** Returns the path up to its first step that the body lacks, with a similar name in its place; null if none is. */
     @Nullable
     String nearMiss(List<String> steps, Set<String> except) {
+        PathTree parent = expected;
         for (int i = 0; i < steps.size(); i++) {
-            List<String> parent = steps.subList(0, i);
             Set<String> names = members.getOrDefault(parent, Set.of());
+            parent = child(parent, steps.get(i));
             if (!isAnyElement(steps.get(i)) && !names.contains(steps.get(i))) {
-                String prefix = parent.stream().map(step -> "/" + step).collect(Collectors.joining());
+                String prefix = steps.stream().limit(i).map(step -> "/" + step).collect(Collectors.joining());
                 List<String> candidates = names.stream()
                         .filter(name -> IDENTIFIER.matcher(name).matches() && !except.contains(name))
                         .toList();
@@ -105,6 +108,7 @@ final class FieldSearch {
 
     void leave() {
         path.remove(path.size() - 1);
+        matching.pop();
     }
 
     /** Returns the shortest path to a member whose name resembles the field's; null if there is none. */

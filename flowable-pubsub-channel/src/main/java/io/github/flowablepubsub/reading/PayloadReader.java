@@ -6,8 +6,10 @@ import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -158,7 +160,7 @@ public final class PayloadReader {
      * @throws UnreadableException if the body is not an object with fields
      */
     public Map<String, String> diagnose(Predicate<EventPayload> expected) {
-        List<EventPayload> missing = missing(expected);
+        Set<EventPayload> missing = new LinkedHashSet<>(missing(expected));
         if (missing.isEmpty()) {
             return Map.of();
         }
@@ -173,7 +175,7 @@ public final class PayloadReader {
             body.requireObject(noneByName ? mapping.root() : "");
         }
         List<EventPayload> suspects = missing.stream()
-                .filter(field -> field.isCorrelationParameter() || ((none || noneByName) && ofBody.contains(field)))
+                .filter(field -> field.isCorrelationParameter() || ((none || noneByName) && isOfBody(field)))
                 .toList();
         boolean noKey =
                 !event.getCorrelationParameters().isEmpty() && missing.containsAll(event.getCorrelationParameters());

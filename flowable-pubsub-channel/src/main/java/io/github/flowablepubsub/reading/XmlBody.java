@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.xml.xpath.XPathExpression;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
@@ -65,39 +67,40 @@ final class XmlBody extends Body {
     }
 
     private static @Nullable String firstText(Document document, Location location) {
-        List<Node> nodes = select(document, location.path());
+        List<Node> nodes = select(document, location.path(), new XmlSelector());
         return nodes.isEmpty() ? null : nodes.get(0).getTextContent().strip();
     }
 
     @Override
     Map<Location, Value> find(Collection<Location> locations) {
-        List<Location> simple = locations.stream()
+        Set<Location> simple = locations.stream()
                 .filter(location -> XmlPath.parse(location.path()) != null)
-                .toList();
+                .collect(Collectors.toSet());
         Document excerpt = documentFor(simple);
-        Document forXPath = parser == null || simple.size() == locations.size() ? excerpt : parser.withoutPrefixes();
+        Document forXPath = parser == null || simple.containsAll(locations) ? excerpt : parser.withoutPrefixes();
         valid = true;
+        XmlSelector selector = new XmlSelector();
         Map<Location, Value> found = new HashMap<>();
         for (Location location : locations) {
-            List<Node> nodes = select(simple.contains(location) ? excerpt : forXPath, location.path());
+            List<Node> nodes = select(simple.contains(location) ? excerpt : forXPath, location.path(), selector);
             String child = location.child();
             if (child != null && nodes.size() > 1) {
                 throw new UnreadableException(
                         "mapping.root " + location.path() + " matches several elements; make it select one");
             } else if (child != null && !nodes.isEmpty()) {
-                nodes = XmlPath.step(nodes.get(0), child);
+                nodes = selector.step(nodes.get(0), child);
             }
             if (!nodes.isEmpty()) {
-                found.put(location, value(nodes, location));
+                found.put(location, value(nodes, location, selector));
             }
         }
         return found;
     }
 
-    private Value value(List<Node> nodes, Location location) {
+    private Value value(List<Node> nodes, Location location, XmlSelector selector) {
         Value value = XmlValues.of(nodes, location);
         return new Value(value.kind(), value.text(), withinLimits(value.json()), withinLimits(() -> {
-            doubts.computeIfAbsent(location, any -> XmlValues.doubtOfList(nodes));
+            doubts.computeIfAbsent(location, any -> XmlValues.doubtOfList(nodes, selector));
             return value.list().get();
         }));
     }
@@ -131,10 +134,10 @@ final class XmlBody extends Body {
         return Objects.requireNonNull(parser).excerpt(paths);
     }
 
-    private static List<Node> select(Document document, String expression) {
+    private static List<Node> select(Document document, String expression, XmlSelector selector) {
         XmlPath simple = XmlPath.parse(expression);
         if (simple != null) {
-            return simple.select(document);
+            return selector.select(document, simple);
         }
         try {
             XPathExpression xpath = XPathFactory.newDefaultInstance().newXPath().compile(expression);

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.reading;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -19,16 +20,17 @@ final class XmlExcerpt extends DefaultHandler2 {
     /** The most distinct names in a body, because the XML parser keeps each one, even those of skipped elements. */
     private static final int MAX_NAMES = 100_000;
 
-    private final List<XmlPath> paths;
     private final Limits limits;
-    private final List<String> ancestors = new ArrayList<>();
+    /** The nodes of the paths that match the document and each open element. */
+    private final Deque<List<PathTree>> matching = new ArrayDeque<>();
+
     private final Set<String> names = new HashSet<>();
     private final StringBuilder text = new StringBuilder();
     private final long maxCopiedTokens;
     private final UnaryOperator<String> rename;
     private @Nullable Document document;
     private @Nullable Node current;
-    private int skippedDepth;
+
     private boolean inText;
     private boolean keepsText;
     private long tokens;
@@ -48,7 +50,7 @@ final class XmlExcerpt extends DefaultHandler2 {
             long maxCopiedTokens) {
         this.maxCopiedTokens = maxCopiedTokens;
         this.rename = rename;
-        this.paths = paths;
+        this.matching.push(List.of(XmlPath.merge(paths)));
         this.limits = limits;
         this.document = document;
         this.current = document;
@@ -57,17 +59,14 @@ final class XmlExcerpt extends DefaultHandler2 {
     @Override
     public void startElement(String uri, String localName, String name, Attributes attributes) {
         endText();
-        ancestors.add(name);
-        limits.checkDepth(ancestors.size());
-        if (skippedDepth > 0 || paths.stream().noneMatch(path -> path.needs(ancestors))) {
-            skippedDepth++;
-        }
-        count(2 + 3 * attributes.getLength(), skippedDepth == 0);
+        limits.checkDepth(matching.size());
+        matching.push(PathTree.descend(matching.element(), XmlPath.localName(name)));
+        count(2 + 3 * attributes.getLength(), isNeeded());
         countName(name);
         for (int i = 0; i < attributes.getLength(); i++) {
             countName(attributes.getQName(i));
         }
-        if (skippedDepth == 0 && document != null) {
+        if (isNeeded() && document != null) {
             Element element = document.createElement(rename.apply(name));
             for (int i = 0; i < attributes.getLength(); i++) {
                 element.setAttribute(attributes.getQName(i), attributes.getValue(i));
@@ -79,12 +78,10 @@ final class XmlExcerpt extends DefaultHandler2 {
     @Override
     public void endElement(String uri, String localName, String name) {
         endText();
-        ancestors.remove(ancestors.size() - 1);
-        if (skippedDepth > 0) {
-            skippedDepth--;
-        } else if (current != null) {
+        if (isNeeded() && current != null) {
             current = current.getParentNode();
         }
+        matching.pop();
     }
 
     @Override
@@ -133,9 +130,13 @@ final class XmlExcerpt extends DefaultHandler2 {
         count(2, inTarget());
     }
 
+    /** Returns whether the open element lies on a path or within its target. */
+    private boolean isNeeded() {
+        return !matching.element().isEmpty();
+    }
+
     private boolean inTarget() {
-        return skippedDepth == 0
-                && paths.stream().anyMatch(path -> path.steps().size() <= ancestors.size() && path.needs(ancestors));
+        return matching.element().stream().anyMatch(PathTree::isTarget);
     }
 
     private void endText() {

@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.w3c.dom.NamedNodeMap;
 import org.w3c.dom.Node;
@@ -35,60 +34,17 @@ record XmlPath(List<String> steps) {
                 : new XmlPath(Stream.concat(steps.stream(), Stream.of(name)).toList());
     }
 
-    /** Returns whether an element, given by its names from the root, lies on this path or within its target. */
-    boolean needs(List<String> names) {
-        for (int i = 0; i < Math.min(names.size(), steps.size()); i++) {
-            if (!matches(steps.get(i), names.get(i))) {
-                return false;
+    /** Merges paths by the local names of their steps. */
+    static PathTree merge(List<XmlPath> paths) {
+        PathTree root = new PathTree();
+        for (XmlPath path : paths) {
+            PathTree node = root;
+            for (String step : path.steps()) {
+                node = node.child(step.startsWith("@") ? step : localName(step));
             }
+            node.markAsTarget();
         }
-        return true;
-    }
-
-    List<Node> select(Document document) {
-        List<Node> nodes = List.of(document);
-        for (String step : steps) {
-            nodes = nodes.stream().flatMap(node -> step(node, step).stream()).toList();
-        }
-        return nodes;
-    }
-
-    /**
-     * Returns the children or attributes that match a step. If some have exactly the step's prefix, only those of
-     * their namespace are returned.
-     */
-    static List<Node> step(Node parent, String step) {
-        boolean attribute = step.startsWith("@");
-        String name = attribute ? step.substring(1) : step;
-        List<Node> candidates = (attribute ? attributes(parent) : children(parent))
-                .stream().filter(node -> matches(name, node.getNodeName())).toList();
-        Node exact = candidates.stream()
-                .filter(node -> node.getNodeName().equals(name))
-                .findFirst()
-                .orElse(null);
-        if (exact == null) {
-            return candidates;
-        } else if (attribute) {
-            return List.of(exact);
-        }
-        String namespace = namespace(exact);
-        return candidates.stream()
-                .filter(node ->
-                        node.getNodeName().equals(name) || namespace(node).equals(namespace))
-                .toList();
-    }
-
-    /** Returns an element's namespace, or its prefix if that is not declared. The parser is not namespace aware. */
-    private static String namespace(Node element) {
-        String prefix = element.getNodeName()
-                .substring(0, Math.max(0, element.getNodeName().indexOf(':')));
-        String declaration = prefix.isEmpty() ? "xmlns" : "xmlns:" + prefix;
-        for (Node node = element; node instanceof Element scope; node = node.getParentNode()) {
-            if (scope.hasAttribute(declaration)) {
-                return scope.getAttribute(declaration);
-            }
-        }
-        return prefix;
+        return root;
     }
 
     static List<Node> children(Node parent) {
@@ -115,9 +71,5 @@ record XmlPath(List<String> steps) {
 
     static String localName(String name) {
         return name.substring(name.indexOf(':') + 1);
-    }
-
-    private static boolean matches(String step, String name) {
-        return step.equals("*") || localName(step).equals(localName(name));
     }
 }

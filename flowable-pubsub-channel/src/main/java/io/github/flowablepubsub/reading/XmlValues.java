@@ -39,15 +39,14 @@ final class XmlValues {
     }
 
     /** Returns why the nodes may not be the items of a list that the channel means; null if nothing suggests that. */
-    static @Nullable String doubtOfList(List<Node> nodes) {
+    static @Nullable String doubtOfList(List<Node> nodes, XmlSelector selector) {
         if (!(nodes.get(0) instanceof Element first)) {
             return null;
         }
         String name = XmlPath.localName(first.getNodeName());
         Set<String> taken = nodes.stream().map(Node::getNodeName).collect(Collectors.toSet());
-        if (XmlPath.children(first.getParentNode()).stream()
-                .map(Node::getNodeName)
-                .anyMatch(sibling -> XmlPath.localName(sibling).equals(name) && !taken.contains(sibling))) {
+        if (selector.children(first.getParentNode(), name).stream()
+                .anyMatch(sibling -> !taken.contains(sibling.getNodeName()))) {
             return "elements named " + name + " of another namespace are left out. To include them, map the field to "
                     + path(first.getParentNode()) + "/*[local-name()='" + name + "']";
         }
