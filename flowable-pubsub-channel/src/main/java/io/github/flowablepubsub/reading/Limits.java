@@ -9,6 +9,8 @@ public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxI
     /** No limits, for content that the application already holds in memory. */
     public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
+    private static final double MAX_HEAP_SHARE = 0.6;
+
     /** Returns a copy without the token limits. */
     public Limits withAnyTokens() {
         return new Limits(maxDepth, Long.MAX_VALUE, Long.MAX_VALUE, maxInflatedBytes);
@@ -24,6 +26,16 @@ public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxI
 
     void checkTreeTokens(long tokens) {
         check(tokens, maxTreeTokens, "maxTreeTokens", "Too much of the body is needed in memory");
+    }
+
+    /** Refuses trees that would exhaust this node's heap, since the message would then be retried without end. */
+    void checkTreeBytes(long bytes) {
+        long heap = Runtime.getRuntime().maxMemory();
+        if (bytes > heap * MAX_HEAP_SHARE && !equals(NONE)) {
+            throw new UnreadableException("The JSON that fields and beans load from the body needs an estimated "
+                    + (bytes >> 20) + " MB, too much for this node's heap of " + (heap >> 20)
+                    + " MB. Raise -Xmx, or map only the values that the process needs");
+        }
     }
 
     void checkInflatedBytes(long bytes) {

@@ -31,6 +31,12 @@ final class Selection extends TreeVisitor {
         long firstToken;
         long lastToken;
 
+        /** The estimated size of an object's or array's tree. */
+        long treeBytes;
+
+        boolean built;
+        private long bytesBefore;
+
         private void clear() {
             kind = null;
             text = null;
@@ -43,6 +49,7 @@ final class Selection extends TreeVisitor {
     private final Slot root = new Slot();
     private final Deque<List<Slot>> open = new ArrayDeque<>();
     private int skippedDepth;
+    private long treeBytes;
 
     Selection(TreeSource source, Limits limits) {
         super(limits);
@@ -62,6 +69,7 @@ final class Selection extends TreeVisitor {
     @Override
     void onBegin(@Nullable String name, Kind kind) {
         List<Slot> slots = enter(name, kind);
+        treeBytes += TreeBuilder.bytes(name, kind);
         if (slots.isEmpty()) {
             skippedDepth++;
         } else {
@@ -74,12 +82,16 @@ final class Selection extends TreeVisitor {
         if (skippedDepth > 0) {
             skippedDepth--;
         } else {
-            open.pop().forEach(slot -> slot.lastToken = tokens());
+            for (Slot slot : open.pop()) {
+                slot.lastToken = tokens();
+                slot.treeBytes = treeBytes - slot.bytesBefore;
+            }
         }
     }
 
     @Override
     void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
+        treeBytes += TreeBuilder.bytes(name, kind);
         if (skippedDepth == 0) {
             enter(name, kind).forEach(slot -> slot.text = text.get());
         }
@@ -102,6 +114,7 @@ final class Selection extends TreeVisitor {
             slot.clear(); // the last of duplicate names wins, as in Flowable
             slot.kind = kind;
             slot.firstToken = tokens();
+            slot.bytesBefore = treeBytes;
         }
         return slots;
     }

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ class TreeBody extends Body {
     private @Nullable Object whole;
     private int hashWhenBuilt;
     private long treeTokens;
+    private long treeBytes;
 
     TreeBody(TreeSource source, Limits limits) {
         this(source, limits, null);
@@ -52,7 +54,7 @@ class TreeBody extends Body {
     public Object whole() {
         if (whole == null) {
             validate();
-            whole = build(Objects.requireNonNull(top));
+            whole = tree(TOP, Objects.requireNonNull(top), Map.of(TOP, top), new HashMap<>());
             hashWhenBuilt = whole.hashCode();
         }
         return whole;
@@ -66,13 +68,14 @@ class TreeBody extends Body {
         source.accept(selection);
         top = selection.want(TOP);
         Map<Location, Value> found = new HashMap<>();
+        Map<Long, Object> unclaimed = new HashMap<>();
         slots.forEach((location, slot) -> {
             if (slot.doubt != null) {
                 doubts.put(location, slot.doubt);
             }
             if (slot.kind != null) {
                 String text = slot.kind == Kind.NULL ? null : slot.text;
-                found.put(location, new Value(slot.kind, text, () -> tree(location, slot)));
+                found.put(location, new Value(slot.kind, text, () -> tree(location, slot, slots, unclaimed)));
             }
         });
         return isChangedByBean() ? changedByBean(whole(), locations) : found;
@@ -90,19 +93,46 @@ class TreeBody extends Body {
         return Body.deserialized(tree).find(locations);
     }
 
-    private Object tree(Location location, Selection.Slot slot) {
-        Object built = whole == null ? null : FlowableJson.at(whole, location);
-        return built == null ? build(slot) : built;
+    /**
+     * Returns the tree of one of the slots that a pass has filled. The first request builds all of them in one pass.
+     * Each is handed out once, because a process may change it.
+     */
+    private Object tree(
+            Location location, Selection.Slot slot, Map<Location, Selection.Slot> all, Map<Long, Object> unclaimed) {
+        Object part = partOfWhole(location);
+        if (part != null) {
+            return part;
+        } else if (slot.text != null) {
+            return FlowableJson.scalar(Objects.requireNonNull(slot.kind), slot.text);
+        } else if (!unclaimed.containsKey(slot.firstToken)) {
+            List<Selection.Slot> wanted = slot.built
+                    ? List.of(slot)
+                    : all.keySet().stream()
+                            .filter(other -> partOfWhole(other) == null)
+                            .map(all::get)
+                            .distinct()
+                            .toList();
+            unclaimed.putAll(build(wanted));
+        }
+        return Objects.requireNonNull(unclaimed.remove(slot.firstToken));
     }
 
-    private Object build(Selection.Slot slot) {
-        if (slot.text != null) {
-            return FlowableJson.scalar(Objects.requireNonNull(slot.kind), slot.text);
+    private @Nullable Object partOfWhole(Location location) {
+        return whole == null ? null : FlowableJson.at(whole, location);
+    }
+
+    private Map<Long, Object> build(List<Selection.Slot> slots) {
+        Set<Long> starts = new HashSet<>();
+        for (Selection.Slot slot : slots) {
+            slot.built = true;
+            if ((slot.kind == Kind.OBJECT || slot.kind == Kind.ARRAY) && starts.add(slot.firstToken)) {
+                treeTokens += slot.lastToken - slot.firstToken + 1;
+                treeBytes += slot.treeBytes;
+            }
         }
-        treeTokens += slot.lastToken - slot.firstToken + 1;
         limits.checkTreeTokens(treeTokens);
-        return Objects.requireNonNull(
-                TreeBuilder.build(source, Set.of(slot.firstToken)).get(slot.firstToken));
+        limits.checkTreeBytes(treeBytes);
+        return TreeBuilder.build(source, starts);
     }
 
     @Override

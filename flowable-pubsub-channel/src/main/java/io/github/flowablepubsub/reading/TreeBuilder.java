@@ -43,6 +43,22 @@ final class TreeBuilder extends TreeVisitor {
         return builder.trees;
     }
 
+    /**
+     * Estimates the heap that a node takes without its children. That includes the copy of objects and arrays which
+     * Flowable keeps to detect changes of a variable.
+     */
+    static int bytes(@Nullable String name, Kind kind) {
+        int inParent = name == null ? 8 : 80;
+        return inParent
+                + switch (kind) {
+                    case OBJECT -> 272;
+                    case ARRAY -> 120;
+                    case TEXT -> 64;
+                    case NUMBER -> 16;
+                    default -> 0;
+                };
+    }
+
     @Override
     void onBegin(@Nullable String name, Kind kind) {
         if (!starts.isEmpty() && starts.element() == tokens()) {

@@ -33,7 +33,9 @@ public final class ValueTransformer {
             return FieldTypes.read(eventKey, field, value);
         }
         Object result = custom.apply(field, node);
-        return isStockResult(field, node, result) ? FieldTypes.read(eventKey, field, value) : result;
+        return isStockResult(field, node, result)
+                ? FieldTypes.read(eventKey, field, new Value(value.kind(), value.text(), () -> node))
+                : result;
     }
 
     private boolean isStockResult(EventPayload field, Object node, @Nullable Object result) {

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,37 @@ class SmallHeapTest {
             deliverOnASmallHeap(lab, bodies);
             assertThat(lab.tasksOf("auftrag-ausfuehrung")).isEqualTo(bodies);
         }
+    }
+
+    /** Both arrays are within maxTreeTokens, but Flowable's copy of the larger one would not fit beside it. */
+    @Test
+    void aLargeJsonFieldIsDeliveredOrParked() {
+        try (Lab lab =
+                Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setSubscriberEnabled(false)
+                        .setRelayEnabled(false))) {
+            lab.node.deployEvents(Map.of(
+                    "items.event", "{\"key\": \"items\", \"payload\": [{\"name\": \"items\", \"type\": \"json\"}]}"));
+            lab.node.deployProcess(Models.definitions(
+                    "items",
+                    """
+                    <startEvent id="start"><extensionElements><flowable:eventType>items</flowable:eventType>
+                      <flowable:eventOutParameter source="items" target="items"/></extensionElements></startEvent>
+                    """
+                            + Models.userTask("check") + Models.flow("start", "check")));
+            lab.channel("items", "{}", "{\"fixedValue\": \"items\"}");
+            String tooLarge = lab.publish("items", smallObjects(620_000));
+            lab.publish("items", smallObjects(400_000));
+
+            deliverOnASmallHeap(lab, 1);
+            assertThat(lab.tasksOf("items")).isEqualTo(1);
+            assertThat(lab.inbox.messageInState(tooLarge, "PARKED").error()).contains("Raise -Xmx");
+        }
+    }
+
+    private static String smallObjects(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"a\":" + (100_000 + i) + "}")
+                .collect(Collectors.joining(",", "{\"items\":[", "]}"));
     }
 
     private static ByteString gzip(ByteString content) throws IOException {

@@ -1,0 +1,117 @@
+package io.github.flowablepubsub.reading;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.model.EventModel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The work for each part of a body does not grow with the number of fields. */
+@Tag("flat-cost")
+class ReadingCostTest {
+
+    private static List<EventPayloadInstance> read(
+            Body body, int fields, Mapping mapping, ValueTransformer transformer) {
+        EventModel event = new EventModel();
+        IntStream.range(0, fields).forEach(i -> event.addPayload("f" + i, "json"));
+        PayloadReader reader = new PayloadReader(event, mapping, body, Map.of());
+        reader.readBody(field -> true, transformer);
+        return reader.payload();
+    }
+
+    private static int passes(int fields, ValueTransformer transformer) {
+        JsonSource json = JsonSource.of(IntStream.range(0, 30)
+                .mapToObj(i -> "\"f%d\": [%d]".formatted(i, i))
+                .collect(Collectors.joining(",", "{", "}")));
+        AtomicInteger passes = new AtomicInteger();
+        Body body = new TreeBody(
+                visitor -> {
+                    passes.incrementAndGet();
+                    json.accept(visitor);
+                },
+                Limits.NONE);
+
+        assertThat(read(body, fields, Mapping.NONE, transformer).get(fields - 1).getValue())
+                .hasToString("[" + (fields - 1) + "]");
+        return passes.get();
+    }
+
+    /** The first pass checks the limits, so that a body past them allocates nothing. */
+    @Test
+    void allJsonFieldsAreBuiltInOnePass() {
+        ValueTransformer stock = new ValueTransformer((field, node) -> node, (field, node) -> node);
+
+        assertThat(List.of(passes(3, null), passes(30, null), passes(30, stock)))
+                .containsOnly(2);
+    }
+
+    @Test
+    void overlappingFieldsShareNoMutableNode() {
+        Body body = new TreeBody(JsonSource.of("{\"a\": {\"b\": [1]}}"), Limits.NONE);
+        List<EventPayloadInstance> fields =
+                read(body, 3, new Mapping("", Map.of("f0", "/a", "f1", "/a/b", "f2", "/a/b"), Set.of()), null);
+
+        FlowableJson.add(fields.get(1).getValue(), null, FlowableJson.array());
+        assertThat(fields)
+                .extracting(field -> field.getValue().toString())
+                .containsExactly("{\"b\":[1]}", "[1,[]]", "[1]");
+    }
+
+    private static int comparisonsForAbsentFields(int members) {
+        AtomicInteger reads = new AtomicInteger();
+        FieldSearch search = new FieldSearch(List.of("x"));
+        for (int i = 0; i < 30; i++) {
+            List<String> steps = List.of("parent" + i, "x");
+            search.expect(new AbstractList<>() {
+                @Override
+                public String get(int index) {
+                    reads.incrementAndGet();
+                    return steps.get(index);
+                }
+
+                @Override
+                public int size() {
+                    return steps.size();
+                }
+            });
+        }
+        new TreeBody(JsonSource.of("{\"o\": {" + "\"a\": 1,".repeat(members) + "\"b\": 1}}"), Limits.NONE)
+                .search(search);
+        return reads.get();
+    }
+
+    @Test
+    void thePathsOfAbsentFieldsAreNotComparedWithEachMember() {
+        assertThat(comparisonsForAbsentFields(1000)).isEqualTo(comparisonsForAbsentFields(10));
+    }
+
+    private static long bytesAllocatedForXml(int fields) {
+        String xml = IntStream.range(0, 100)
+                .mapToObj(i -> ("<p:f" + i + ">1</p:f" + i + ">").repeat(i == 0 ? 5000 : 1))
+                .collect(Collectors.joining("", "<o>", "<p:unused/>".repeat(5000) + "</o>"));
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = thread.getCurrentThreadAllocatedBytes();
+        assertThat(read(Decoder.xml().open(xml.getBytes(UTF_8), Map.of(), Limits.NONE), fields, Mapping.NONE, null))
+                .hasSize(fields);
+        return thread.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /** Comparing a name that has a prefix allocates, so the bytes count the comparisons. */
+    @Test
+    void xmlElementsAreNotComparedWithEachField() {
+        assertThat(bytesAllocatedForXml(1)).isPositive(); // loads the classes
+
+        assertThat(bytesAllocatedForXml(100)).isLessThan(2 * bytesAllocatedForXml(3));
+    }
+}
