@@ -49,7 +49,7 @@ class StarterTest {
     static class Billing {
 
         @Bean
-        FailureClassifier billingIsAway() {
+        FailureClassifier billingOutages() {
             return failure -> hasCause(failure, BillingUnavailableException.class) ? FailureKind.INFRASTRUCTURE : null;
         }
 
