@@ -27,9 +27,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Guarantee "seen", for connections that stay open and carry nothing. */
+/** Guarantee "outages are reported", for connections that stay open and carry nothing. */
 @Tag("once")
-@Tag("seen")
+@Tag("outages-are-reported")
 @Tag("extended")
 class DeadConnectionTest {
     @Test

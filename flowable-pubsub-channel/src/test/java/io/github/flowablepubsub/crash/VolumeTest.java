@@ -34,7 +34,7 @@ class VolumeTest {
     private int kills;
 
     /** At full size on one database, and in short on another. */
-    @Tag("always-somewhere")
+    @Tag("no-message-is-lost")
     @ParameterizedTest
     @CsvSource({"POSTGRES, 100", "MARIADB, 50"})
     void everyTrancheOnceAndInOrderThroughKillsAndRedelivery(TestDatabase kind, int percent) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** A message that nobody waits for yet: it waits, and says so. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("always-somewhere")
+@Tag("no-message-is-lost")
 public class BufferingTest {
 
     private static final String SHORT = "{\"buffer\": {\"timeToLive\": \"PT1S\"}}";

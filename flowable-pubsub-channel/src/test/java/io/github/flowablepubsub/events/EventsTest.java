@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** What listeners hear after the commit, of the plugin's own interface and of the engine's dispatcher. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("seen")
+@Tag("outages-are-reported")
 class EventsTest {
 
     private static final String SECRET = "Geheimnis";

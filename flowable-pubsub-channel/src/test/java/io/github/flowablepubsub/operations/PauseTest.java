@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pause, or the time behind a parked message, costs no message. */
 @Tag("once")
-@Tag("always-somewhere")
+@Tag("no-message-is-lost")
 @Tag("extended")
 @Tag("spring-boot")
 class PauseTest {

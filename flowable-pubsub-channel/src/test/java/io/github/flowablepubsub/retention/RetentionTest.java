@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node clears and removes by itself; what exactly, the inbox's contract says. */
 @Tag("once") // on one Flowable line, see .ci/run
-@Tag("always-somewhere")
+@Tag("no-message-is-lost")
 public class RetentionTest {
 
     private static final String SHORT =

@@ -16,9 +16,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Guarantee "seen": the client library reconnects for ever and says nothing, so that the consumer has to. */
+/** Guarantee "outages are reported": the client library reconnects for ever and says nothing, so that the consumer has to. */
 @Tag("once") // on one Flowable line, see .ci/run
-@Tag("seen")
+@Tag("outages-are-reported")
 @Tag("extended")
 class ConnectionTest {
 

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Guarantee "seen": a consumer that Pub/Sub refuses says so within seconds, and comes back by itself. */
+/** Guarantee "outages are reported": a consumer that Pub/Sub refuses says so within seconds, and comes back by itself. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("once") // on one Flowable line, see .ci/run
-@Tag("seen")
+@Tag("outages-are-reported")
 class ConsumerStatusTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Guarantees "safe before ack" and "always somewhere": committed first, then acked; and every message is answered. */
+/** Guarantees "safe before ack" and "no message is lost": committed first, then acked; and every message is answered. */
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("safe-before-ack")
-@Tag("always-somewhere")
+@Tag("no-message-is-lost")
 @Tag("spring-boot")
 class StoreThenAckTest {
 
