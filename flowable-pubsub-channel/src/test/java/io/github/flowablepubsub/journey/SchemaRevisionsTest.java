@@ -13,9 +13,12 @@ import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import io.grpc.Status;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,6 +174,20 @@ class SchemaRevisionsTest {
         lab.node.pubsub.start();
         assertThat(lab.inbox.messageInState(message, "WAITING").correlationKey())
                 .isEqualTo("S-1");
+    }
+
+    @Test
+    void aBodyThatATransformHasCompressedIsInflated() throws IOException {
+        channel("compressed", "{}");
+        String instance = lab.startOrder("auftrag-ausfuehrung", "Z-1");
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try (DeflaterOutputStream zlib = new DeflaterOutputStream(body)) {
+            zlib.write("\2x\6Z-1\16".getBytes(StandardCharsets.UTF_8));
+        }
+
+        lab.inbox.messageInState(lab.server.publish("compressed", body.toByteArray(), Map.of(), ""), "DONE");
+
+        assertThat(items(instance)).isEqualTo(7);
     }
 
     @Test
