@@ -78,17 +78,19 @@
         The engine has no index on message names, or on variable names and values. Finding a receiver by value therefore
         scans either all subscriptions, with one variable read per subscription to the message, or all variables,
         whichever the planner prefers. The reverse query, from an instance to its values, uses only indexes.
+        The instance's present definition is a subquery, so that it is read only for a variable with the right value.
     -->
     <select id="receivers" resultType="io.github.flowablepubsub.store.EngineMapper$Receiver" flushCache="true">
         select s.ID_, v.TEXT_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
-        <include refid="executionAndDefinition"/>
-        where s.EVENT_TYPE_ = 'message' and s.EVENT_NAME_ = #{messageName} and d.KEY_ = #{processDefinitionKey}
+        where s.EVENT_TYPE_ = 'message' and s.EVENT_NAME_ = #{messageName} and s.EXECUTION_ID_ is not null
             and v.TASK_ID_ is null and v.NAME_ = #{variable} and v.TYPE_ = #{value.type} and
             <choose><when test="value.text != null">v.TEXT_ = #{value.text}</when>
             <when test="value.number != null">v.LONG_ = #{value.number}</when>
             <otherwise>v.DOUBLE_ = #{value.decimal}</otherwise></choose>
+            and (select d.KEY_ from ${prefix}ACT_RU_EXECUTION e join ${prefix}ACT_RE_PROCDEF d on d.ID_ = e.PROC_DEF_ID_
+                where e.ID_ = v.EXECUTION_ID_) = #{processDefinitionKey}
             <if test="tenantId != null and tenantId != ''">and s.TENANT_ID_ = #{tenantId}</if>
     </select>
 
