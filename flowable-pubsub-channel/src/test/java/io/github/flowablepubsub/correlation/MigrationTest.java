@@ -62,6 +62,21 @@ class MigrationTest {
     }
 
     @Test
+    void aMigrationWakesTheBpmnMessageThatWaitsForTheNewKey() {
+        messageChannel("awaited");
+        ProcessDefinition target = deploy("awaited", MESSAGE_BOUNDARY);
+        String instance = start(deploy("other", MESSAGE_BOUNDARY), "M-4");
+        InboxMessage early = attempt("awaited", "M-4");
+        // Outlasts the check that follows the attempt's commit, which would also find the instance.
+        BillingLab.soon().during(Duration.ofMillis(300)).until(() -> lab.done("awaited") == 0);
+
+        migrate(instance, target);
+
+        BillingLab.soon().until(() -> lab.done("awaited") == 1);
+        assertThat(early.reason()).isEqualTo("NO_MATCH");
+    }
+
+    @Test
     void anActivationWakesTheBpmnMessageOfAMigratedInstance() {
         messageChannel("resting");
         String instance = start(deploy("resting", MESSAGE_BOUNDARY), "M-3");

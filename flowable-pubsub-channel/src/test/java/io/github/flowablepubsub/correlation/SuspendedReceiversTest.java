@@ -78,6 +78,7 @@ class SuspendedReceiversTest {
         assertThat(message.reason()).isEqualTo("SUSPENDED");
         assertThat(message.alarmedAt()).isNotNull();
         assertThat(message.error()).contains("retired", "holds up 1 active receiver");
+        assertThat(lab.operator.diagnose(message.id()).orElseThrow().cause()).contains("retired", "holds up");
         soon().untilAsserted(() -> assertThat(lab.log.all())
                 .anyMatch(line ->
                         line.startsWith("WARN") && line.contains("channel " + key) && line.contains("retired")));

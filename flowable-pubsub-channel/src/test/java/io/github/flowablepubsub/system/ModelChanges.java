@@ -37,8 +37,9 @@ final class ModelChanges {
     /** The instance keeps the subscriptions of its deleted version until its first message. */
     private void migration() {
         String key = dice.newKey();
-        script.add(new StartOnOldVersion(channel, key, dice.node()));
-        script.add(new MigrateAndDelete(channel, key, dice.node()));
+        int node = dice.node(); // the same for both, so that no node keeps the deleted version in its cache
+        script.add(new StartOnOldVersion(channel, key, node));
+        script.add(new MigrateAndDelete(channel, key, node));
         publishWhileSuspended(key);
     }
 
@@ -53,7 +54,7 @@ final class ModelChanges {
         script.publish(
                 script.message(key, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE),
                 script.message(key, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE));
-        script.elapse(150);
+        awaitAttempts();
         script.add(new Activate(channel, key, dice.node()));
     }
 
@@ -76,10 +77,18 @@ final class ModelChanges {
                         Content.of(dice.newMessageName(), key, "returned").withRef(ref)))
                 .toList();
         script.publish(early);
-        script.elapse(150);
+        awaitAttempts();
         script.add(new DeployLateEvent(channel, dice.node()));
         if (channel.deduplicates()) {
             script.publish(script.message(early.get(0).content()));
+        }
+    }
+
+    private void awaitAttempts() {
+        if (channel.afterCorrelation()) {
+            script.elapse(150); // an attempt that does not deliver leaves no row
+        } else {
+            script.await(Pacing.Situation.NOTHING_OPEN);
         }
     }
 
@@ -93,7 +102,7 @@ final class ModelChanges {
         Message mistyped = script.message(dice.newKey(), "paid", Fault.NONE);
         Content corrected = mistyped.content().corrected(dice.newKey());
         script.publish(mistyped);
-        script.elapse(150);
+        awaitAttempts();
         script.edit(mistyped, corrected.withRef(corrected.label()));
         script.publish(
                 script.message(mistyped.content().labelled(dice.newMessageName())), script.message(mistyped.content()));
