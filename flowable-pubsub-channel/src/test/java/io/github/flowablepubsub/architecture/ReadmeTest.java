@@ -176,8 +176,9 @@ class ReadmeTest {
             for (Path page : Stream.concat(Stream.of(ROOT.resolve("README.md")), docs)
                     .filter(path -> path.toString().endsWith(".md"))
                     .toList()) {
-                Matcher java =
-                        Pattern.compile("```java\n(.*?)\n```", Pattern.DOTALL).matcher(Files.readString(page));
+                // The sample's WebFluxTest compiles and runs its block from the page itself.
+                Matcher java = Pattern.compile("(?<!<!-- java: webflux -->\n)```java\n(.*?)\n```", Pattern.DOTALL)
+                        .matcher(Files.readString(page));
                 while (java.find()) {
                     String[] parts = squeezed(java.group(1)).split(" ?… ?");
                     assertThat(parts).as("%s shows %s", page, java.group(1)).allMatch(part -> tests.indexOf(part) >= 0);
