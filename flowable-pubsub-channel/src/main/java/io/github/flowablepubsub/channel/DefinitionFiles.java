@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Strings;
 import com.google.common.collect.Streams;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.ByteOrderMark;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.eventregistry.api.EventDeployment;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.EventRepositoryServiceImpl;
@@ -35,6 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class DefinitionFiles {
 
     private static final Logger log = LoggerFactory.getLogger(DefinitionFiles.class);
+
+    private static final String FILE_OF_CHANNEL = "flowable-pubsub.file-of-channel.";
 
     private DefinitionFiles() {}
 
@@ -105,7 +110,9 @@ public final class DefinitionFiles {
         if (json == null) {
             return;
         }
-        requireKey(file, json);
+        if (!json.hasNonNull("key")) {
+            throw new FlowableIllegalArgumentException(file + " has no key; it must be a JSON object with a \"key\"");
+        }
         requireAccepted(file, () -> flowable.convertToEventModel(text), "");
         for (String list : List.of("payload", "correlationParameters")) {
             JsonNode fields = json.path(list);
@@ -124,7 +131,8 @@ public final class DefinitionFiles {
         if (json == null) {
             return;
         }
-        requireKey(file, json);
+        Context.getCommandContext()
+                .addAttribute(FILE_OF_CHANNEL + json.path("key").asText(""), file);
         boolean ours = json.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
         if (!ours || !json.path("channelType").asText().matches("inbound|outbound")) { // else the validator reports
             requireAccepted(
@@ -134,10 +142,11 @@ public final class DefinitionFiles {
         }
     }
 
-    private static void requireKey(String file, JsonNode json) {
-        if (!json.hasNonNull("key")) {
-            throw new FlowableIllegalArgumentException(file + " has no key; it must be a JSON object with a \"key\"");
-        }
+    /** Returns a line that names the file of a channel which is being deployed; empty if that is unknown. */
+    static String origin(@Nullable String channelKey) {
+        CommandContext command = Context.getCommandContext();
+        Object file = command == null ? null : command.getAttribute(FILE_OF_CHANNEL + Strings.nullToEmpty(channelKey));
+        return file == null ? "" : "\n" + file;
     }
 
     private static void requireAccepted(String file, Runnable flowable, String fix) {

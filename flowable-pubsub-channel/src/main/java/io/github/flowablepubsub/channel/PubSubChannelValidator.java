@@ -77,7 +77,7 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
             channel.readWith(reader);
         } catch (FlowableIllegalArgumentException e) {
             if (!isDeployedBefore()) {
-                throw new FlowableEventJsonException(e.getMessage(), e);
+                throw new FlowableEventJsonException(e.getMessage() + DefinitionFiles.origin(channelModel.getKey()), e);
             }
             channel.disable(String.valueOf(e.getMessage()));
         }

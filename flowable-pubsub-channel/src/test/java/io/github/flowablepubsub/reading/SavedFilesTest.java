@@ -49,12 +49,16 @@ class SavedFilesTest {
             a.event | UTF-16 | {'key': 'a'} | save it as UTF-8
             a.channel | UTF-8 | ` ` | is empty
             a.channel | UTF-8 | {'key': 'a', 'ty | not valid JSON
-            a.channel | UTF-8 | {'channelType': 'outbound', 'type': 'pubsub', 'topic': 't'} | has no key
+            a.channel | UTF-8 | {'channelType': 'outbound', 'type': 'pubsub', 'topic': 't'} | without key
+            a.channel | UTF-8 | {'key': 'a', 'channelType': 'outbound', 'type': 'pubsub', 'topik': 't'} | topik
+            a.channel | UTF-8 | [] | Flowable
             a.channel | UTF-8 | {'key': 'a', 'channelType': 'outbound', 'type': 'pubSub'} | pubSub
             a.channel | UTF-8 | {'key': 'a', 'channelType': 'Outbound', 'type': 'pubsub'} | Outbound
             """)
     void aRefusalNamesTheFile(String name, Charset encoding, String content, String cause) {
-        assertThatThrownBy(() -> deploy(name, json(content).getBytes(encoding))).hasMessageContainingAll(name, cause);
+        assertThatThrownBy(() -> deploy(name, json(content).getBytes(encoding)))
+                .hasStackTraceContaining(name)
+                .hasStackTraceContaining(cause);
     }
 
     @Test
