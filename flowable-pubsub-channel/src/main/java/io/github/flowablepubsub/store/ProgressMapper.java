@@ -101,7 +101,7 @@ public interface ProgressMapper {
     /**
      * The failed jobs of one type at one activity of a process definition.
      *
-     * @param root the definition of the instance at the top of the call chain
+     * @param root the definition of the instance at the top of the call chain; null without a caller
      */
     record JobPlace(
             String id,

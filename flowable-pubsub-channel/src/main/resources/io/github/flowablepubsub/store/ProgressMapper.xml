@@ -112,49 +112,55 @@
         where ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
     </select>
 
-    <!-- The instance "e" with the root "r" of its call chain. -->
-    <sql id="root">left join ${prefix}ACT_RU_EXECUTION r on r.ID_ = e.ROOT_PROC_INST_ID_</sql>
+    <!--
+        The definition at the top of the call chain of the instance "e"; null if it has no caller. Few have one, and a
+        join would read all executions.
+    -->
+    <sql id="root">
+        case when e.SUPER_EXEC_ is not null
+            then (select r.PROC_DEF_ID_ from ${prefix}ACT_RU_EXECUTION r where r.ID_ = e.ROOT_PROC_INST_ID_) end ROOT_
+    </sql>
 
     <sql id="ofProcesses">PROCESS_INSTANCE_ID_ is not null</sql>
 
     <sql id="allFailedJobs">
-        <include refid="failedJobTables"><property name="owner" value="ofProcesses"/></include>
-        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_ <include refid="root"/>
+        (select j.*, e.PROC_DEF_ID_, e.SUSPENSION_STATE_, e.BUSINESS_KEY_, <include refid="root"/>
+        from <include refid="failedJobTables"><property name="owner" value="ofProcesses"/></include>
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_) f
     </sql>
 
-    <sql id="jobPlace">
-        concat(e.PROC_DEF_ID_, '|', coalesce(r.PROC_DEF_ID_, ''), '|', coalesce(j.ELEMENT_ID_, ''), '|', coalesce(j.HANDLER_TYPE_, ''))
-    </sql>
+    <sql id="jobPlace">concat(PROC_DEF_ID_, '|', coalesce(ROOT_, ''), '|', coalesce(ELEMENT_ID_, ''), '|', coalesce(HANDLER_TYPE_, ''))</sql>
 
     <select id="failedJobPlaces" resultType="io.github.flowablepubsub.store.ProgressMapper$JobPlace" flushCache="true">
-        select <include refid="jobPlace"/> PLACE_, e.PROC_DEF_ID_, r.PROC_DEF_ID_ ROOT_, j.ELEMENT_ID_, j.HANDLER_TYPE_,
-            count(*) JOBS_, count(case when j.STATE_ = 'DEAD_LETTERED' then 1 end) DEAD_LETTERED_
+        select <include refid="jobPlace"/> PLACE_, PROC_DEF_ID_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_,
+            count(*) JOBS_, count(case when STATE_ = 'DEAD_LETTERED' then 1 end) DEAD_LETTERED_
         from <include refid="allFailedJobs"/>
-        group by e.PROC_DEF_ID_, r.PROC_DEF_ID_, j.ELEMENT_ID_, j.HANDLER_TYPE_
+        group by PROC_DEF_ID_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_
     </select>
 
     <select id="failedJobsAt" resultType="io.github.flowablepubsub.store.ProgressMapper$PlacedJob" flushCache="true">
-        select j.ID_, <include refid="jobPlace"/> PLACE_, j.STATE_, coalesce(e.SUSPENSION_STATE_, 1) = 2 SUSPENDED_,
-            j.PROCESS_INSTANCE_ID_, e.BUSINESS_KEY_, j.DUEDATE_, j.EXCEPTION_MSG_, j.EXCEPTION_STACK_ID_, b.REV_
-        from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = j.EXCEPTION_STACK_ID_
+        select f.ID_, <include refid="jobPlace"/> PLACE_, STATE_, coalesce(SUSPENSION_STATE_, 1) = 2 SUSPENDED_,
+            PROCESS_INSTANCE_ID_, BUSINESS_KEY_, DUEDATE_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_, b.REV_
+        from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = f.EXCEPTION_STACK_ID_
         where <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
-        order by j.STATE_, j.CREATE_TIME_, j.ID_ limit #{limit}
+        order by STATE_, CREATE_TIME_, f.ID_ limit #{limit}
     </select>
 
-    <sql id="suspended">
-        from ${prefix}ACT_RU_EXECUTION e <include refid="root"/> where e.SUSPENSION_STATE_ = 2 and e.PARENT_ID_ is null
+    <sql id="suspendedInstances">
+        (select e.ID_, e.PROC_DEF_ID_, e.BUSINESS_KEY_, e.START_TIME_, <include refid="root"/>
+        from ${prefix}ACT_RU_EXECUTION e where e.SUSPENSION_STATE_ = 2 and e.PARENT_ID_ is null) i
     </sql>
 
-    <sql id="suspendedGroup">concat(e.PROC_DEF_ID_, '|', coalesce(r.PROC_DEF_ID_, ''))</sql>
+    <sql id="suspendedGroup">concat(PROC_DEF_ID_, '|', coalesce(ROOT_, ''))</sql>
 
     <select id="suspendedGroups" resultType="io.github.flowablepubsub.store.ProgressMapper$SuspendedGroup" flushCache="true">
-        select <include refid="suspendedGroup"/> GROUP_, e.PROC_DEF_ID_, r.PROC_DEF_ID_ ROOT_, count(*) INSTANCES_
-        <include refid="suspended"/> group by e.PROC_DEF_ID_, r.PROC_DEF_ID_
+        select <include refid="suspendedGroup"/> GROUP_, PROC_DEF_ID_, ROOT_, count(*) INSTANCES_
+        from <include refid="suspendedInstances"/> group by PROC_DEF_ID_, ROOT_
     </select>
 
     <select id="suspended" resultType="io.github.flowablepubsub.store.ProgressMapper$SuspendedRow" flushCache="true">
-        select e.ID_, e.PROC_DEF_ID_, e.BUSINESS_KEY_ <include refid="suspended"/>
-            and <include refid="suspendedGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
-        order by e.START_TIME_, e.ID_ limit #{limit}
+        select ID_, PROC_DEF_ID_, BUSINESS_KEY_ from <include refid="suspendedInstances"/>
+        where <include refid="suspendedGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by START_TIME_, ID_ limit #{limit}
     </select>
 </mapper>
