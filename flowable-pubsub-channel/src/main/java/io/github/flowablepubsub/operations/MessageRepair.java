@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class MessageRepair {
 
     /** How long an action on a single message waits for running deliveries of the same key. */
-    static final Duration PATIENCE = Duration.ofSeconds(5);
+    static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
 
@@ -138,7 +138,7 @@ public final class MessageRepair {
             action.auditEdit(session, row, after, formerState(row));
             return new Changed(row, after.state(), after.lane());
         };
-        return change(seen, PATIENCE, true, edited, changed -> {
+        return change(seen, LOCK_TIMEOUT, true, edited, changed -> {
             InboxEvent.Message message = InboxEvent.Message.of(changed.before());
             logged(changed.before(), "edited and retried by " + by + ": " + action.why());
             events.publish(new InboxEvent.Repaired(message, by));
@@ -174,7 +174,7 @@ public final class MessageRepair {
             String error = error("Parked by hand: " + reason, Reason.withoutPayload(row.reason(), row.error()));
             return RowChange.parked(Reason.PARKED_BY_OPERATOR, error);
         };
-        return change(seen, PATIENCE, action, MessageState.PARKED, parked, row -> {
+        return change(seen, LOCK_TIMEOUT, action, MessageState.PARKED, parked, row -> {
             logged(row, "parked by " + by + ": " + reason);
             events.publish(new InboxEvent.Parked(InboxEvent.Message.of(row), Reason.PARKED_BY_OPERATOR, by));
         });
@@ -187,7 +187,7 @@ public final class MessageRepair {
         String to = OperatorAction.required("receiver", receiver);
         long start = System.nanoTime();
         Operation delivered = (session, row) -> RowChange.delivered(deliver(session, row, to));
-        return change(seen, PATIENCE, action, MessageState.DONE, delivered, row -> {
+        return change(seen, LOCK_TIMEOUT, action, MessageState.DONE, delivered, row -> {
             logged(row, "delivered to " + to + ", which " + by + " has chosen");
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             Duration delay = Duration.between(row.publishedAt(), row.now()).plus(took);

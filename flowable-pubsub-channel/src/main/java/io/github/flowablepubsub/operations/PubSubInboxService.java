@@ -258,7 +258,8 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the actor is blank
      */
     public RepairResult retry(Seen seen, String actor, @Nullable String why) {
-        return repair.retry(seen, new OperatorAction(OperatorAction.Kind.RETRY, actor, why), MessageRepair.PATIENCE);
+        return repair.retry(
+                seen, new OperatorAction(OperatorAction.Kind.RETRY, actor, why), MessageRepair.LOCK_TIMEOUT);
     }
 
     /**
@@ -313,7 +314,7 @@ public final class PubSubInboxService {
      */
     public RepairResult discard(Seen seen, String actor, String why) {
         return repair.discard(
-                seen, new OperatorAction(OperatorAction.Kind.DISCARD, actor, why), MessageRepair.PATIENCE);
+                seen, new OperatorAction(OperatorAction.Kind.DISCARD, actor, why), MessageRepair.LOCK_TIMEOUT);
     }
 
     /**
