@@ -494,6 +494,9 @@ class OperatorTasksTest {
                         MODEL.formatted("refund", "Refund", "Await payment")
                                 .replaceFirst("<flowable:eventCorrelationParameter .*/>", "")
                                 .replace("name=\"orderId\"", "name=\"" + parameter + "\""))
+                .addString(
+                        "gift.bpmn20.xml",
+                        MODEL.formatted("gift", "Gift", "Await payment").replaceFirst("\\$\\{orderNumber}", "giftKey"))
                 .deploy();
         soon().until(() -> inbox.modelFindings().size() == 2);
 
@@ -502,7 +505,9 @@ class OperatorTasksTest {
                 .contains("It takes any order's message.", MARKUP);
         assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
                 .isNull();
-        assertThat(health()).contains("MISSING_CORRELATION");
+        assertThat(sees("Model hints.*CONSTANT_CORRELATION_VALUE in gift.bpmn20.xml"))
+                .contains("may be meant as a variable");
+        assertThat(health()).contains("MISSING_CORRELATION").doesNotContain("gift.bpmn20.xml");
         isAccessible("model-findings");
     }
 
