@@ -7,7 +7,7 @@ import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.support.BpmnElements;
+import io.github.flowablepubsub.version.BpmnElements;
 import io.github.flowablepubsub.version.TenantFallback;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,7 +7,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.support.BpmnElements;
+import io.github.flowablepubsub.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.support.BpmnElements;
+import io.github.flowablepubsub.version.BpmnElements;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

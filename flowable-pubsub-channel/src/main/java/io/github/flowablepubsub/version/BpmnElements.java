@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.support;
+package io.github.flowablepubsub.version;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
