@@ -82,7 +82,7 @@ class SuspendedTest {
         String active = lab.startOrder("p1", "s2");
         String asleep = suspendedOrder("p2", "s2");
         InboxTable.Row row = suspended("warten", "s2");
-        assertThat(row.error()).contains("suspended: instance " + asleep, "1 more receivers");
+        assertThat(row.error()).contains("suspended and holds up 1 active receiver: instance " + asleep);
         assertThat(lab.tasks(active) + lab.tasks(asleep)).isZero();
         runtime.activateProcessInstanceById(asleep);
         done(row);
