@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.system;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
@@ -96,10 +99,19 @@ final class Cluster implements AutoCloseable {
     }
 
     void replaceEngine(int index) {
-        node(index).close();
+        closeNode(node(index));
         pools.get(index).closeConnections();
         pools.set(index, new CountingPool(database));
         nodes.set(index, startEngine(pools.get(index)));
+    }
+
+    /** Flowable unlocks its jobs while some of them still run, and aborts the close if it loses that race. */
+    private static void closeNode(Node node) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .ignoreException(FlowableOptimisticLockingException.class)
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(node::close);
     }
 
     void createSubscription(ChannelSpec channel) {
@@ -165,7 +177,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(Node::close);
+        nodes.forEach(Cluster::closeNode);
         pools.forEach(CountingPool::closeConnections);
         server.close();
     }
