@@ -211,6 +211,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                     name -> connections(registry).autoCreate().subscription(settings.connection.fullName(name)),
                     () -> tell(PubSubRuntime::channelsChanged)));
             addDeployers(registry, validator);
+            ChannelCacheLock.install(registry);
         }
     }
 

@@ -1,0 +1,34 @@
+package io.github.flowablepubsub.engine;
+
+import com.google.common.reflect.Reflection;
+import java.lang.reflect.InvocationTargetException;
+import org.flowable.eventregistry.api.InboundChannelModelCacheManager;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.deployer.DefaultInboundChannelModelCacheManager;
+
+/**
+ * Makes Flowable's default cache of inbound channels thread safe. It is a plain map, and the plugin's threads change it
+ * beside deployments and Flowable's change detection. Once corrupted, it fails every later detection.
+ */
+final class ChannelCacheLock {
+
+    private ChannelCacheLock() {}
+
+    /** Leaves an application's own cache as it is. Uses a proxy, because the methods differ between Flowable versions. */
+    static void install(EventRegistryEngineConfiguration registry) {
+        registry.initInboundChannelModelCacheManager();
+        InboundChannelModelCacheManager cache = registry.getInboundChannelModelCacheManager();
+        if (cache.getClass() == DefaultInboundChannelModelCacheManager.class) {
+            registry.setInboundChannelModelCacheManager(
+                    Reflection.newProxy(InboundChannelModelCacheManager.class, (self, method, arguments) -> {
+                        synchronized (cache) {
+                            try {
+                                return method.invoke(cache, arguments);
+                            } catch (InvocationTargetException e) {
+                                throw e.getTargetException();
+                            }
+                        }
+                    }));
+        }
+    }
+}
