@@ -210,7 +210,7 @@ class DeclaredTypesTest {
                 parked("boolean", "ja"),
                 read("string", "4711", "4711"),
                 read("string", "<![CDATA[47]]>&#x31;1", "4711"),
-                read("json", "{\"a\": 1}", "{\"a\": 1}"));
+                read("json", "{\"a\": 1}", "{\"a\":1}"));
     }
 
     @Test
