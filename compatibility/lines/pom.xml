@@ -119,6 +119,28 @@
   </build>
 
   <profiles>
+    <!-- The documented configuration class also names the app engine, which this starter lacks. -->
+    <profile>
+      <id>process-engine-only</id>
+      <activation>
+        <property>
+          <name>flowable.starter</name>
+          <value>flowable-spring-boot-starter-process</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <testExcludes>
+                <testExclude>**/PubSubConfiguration.java</testExclude>
+              </testExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The versions that docs/versions.md tells apps on Spring Boot 2.7 to set. -->
     <profile>
       <id>newer-libraries</id>
