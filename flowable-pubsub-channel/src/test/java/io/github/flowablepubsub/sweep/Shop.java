@@ -15,10 +15,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 
 /** A node on a failing database, with an order process that records in a variable which messages it has received. */
 final class Shop implements AutoCloseable {
@@ -51,13 +53,23 @@ final class Shop implements AutoCloseable {
         PubSubSettings settings = Node.settings(server.endpoint())
                 .setSweepInterval(Duration.ofMillis(300))
                 .setDatabasePatience(Duration.ofMillis(300));
-        node = Node.start(database, settings, engine -> {
+        node = startNode(database, settings, engine -> {
             engine.setDataSource(failing.wrap(database.pool()));
             engine.setIdGenerator(new StrongUuidGenerator());
             engine.setBeans(Map.of("record", (JavaDelegate) this::recordMessage));
         });
         hurryJobs();
         deploy();
+    }
+
+    /** Flowable registers its engines in static maps, through which its Spring beans find them. */
+    private static synchronized Node startNode(
+            Database database, PubSubSettings settings, Consumer<ProcessEngineConfigurationImpl> more) {
+        return Node.start(database, settings, more);
+    }
+
+    private static synchronized void closeNode(Node node) {
+        node.close();
     }
 
     /** By default, Flowable releases a job that a failure has left locked only after an hour. */
@@ -109,7 +121,7 @@ final class Shop implements AutoCloseable {
     @Override
     public void close() {
         failing.begin(null, null);
-        node.close();
+        closeNode(node);
         server.close();
         database.update("drop all objects");
     }
