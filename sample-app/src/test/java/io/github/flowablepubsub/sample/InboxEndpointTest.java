@@ -180,7 +180,7 @@ class InboxEndpointTest {
     }
 
     @Test
-    void whatIsWrongWithARequestIsItsOwnFault() {
+    void anInvalidRequestIsAClientError() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             InboxMessage message = parked(app, 1).get(0);
             String path = "/" + message.id();
