@@ -162,8 +162,8 @@ public final class PubSubSettings extends DeprecatedSettings {
     }
 
     /**
-     * Sets how long received messages stay outstanding while the database is unavailable; 30 seconds by default. After
-     * that they are nacked, and consuming pauses until the database answers.
+     * Sets how long received messages are retried while the database fails, before consuming pauses; 30 seconds by
+     * default. They are then nacked if the database takes no write at all, and otherwise held.
      *
      * @throws IllegalArgumentException unless the time is between 1 millisecond and 1 hour
      */

@@ -169,8 +169,8 @@ public record PubSubProperties(
      * The properties {@code flowable.pubsub.subscriber.*}: how this node receives and stores messages.
      *
      * @param enabled whether this node consumes subscriptions; false for a node that only relays
-     * @param databasePatience how long received messages stay outstanding while the database is unavailable, before they are
-     *     nacked and consuming pauses until it answers
+     * @param databasePatience how long received messages are retried while the database fails, before consuming pauses.
+     *     They are then nacked if the database takes no write at all, and otherwise held
      * @param maxSilence time after which a stream without messages is renewed, as it may be dead without saying
      *     so; 0 for never
      */
