@@ -11,6 +11,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.CaseLab;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -27,8 +27,10 @@ class NullKeysTest extends SharedShop {
 
     private final LogLines log = new LogLines();
 
-    @BeforeAll
-    static void startPlugin() {
+    /** Restarts the plugin, which then knows the channel at once. A running one would read it on another thread. */
+    private static void deploy(String... files) {
+        shop.node.pubsub.stop();
+        shop.deploy(files);
         shop.node.pubsub.start();
     }
 
@@ -54,7 +56,7 @@ class NullKeysTest extends SharedShop {
     void aCalledProcessThatWasNotGivenTheVariableIsLoggedOnce() {
         String call = "<startEvent id='start'/><callActivity id='call' calledElement='order'><extensionElements>"
                 + "<flowable:in source='orderID' target='orderId'/></extensionElements></callActivity>";
-        shop.deploy(
+        deploy(
                 fixed("paid", ""),
                 event("paid"),
                 order(waitFor("wait") + flows("start wait")),
@@ -69,7 +71,7 @@ class NullKeysTest extends SharedShop {
 
     @Test
     void movingTheTokenToItsOwnElementRepairsTheKey() {
-        shop.deploy(
+        deploy(
                 fixed("paid", ""),
                 event("paid"),
                 process("repair", "<startEvent id='start'/>" + waitFor("wait") + flows("start wait")));
@@ -91,7 +93,7 @@ class NullKeysTest extends SharedShop {
     void eachElementIsLoggedUnlessItsEventComesFromElsewhere() {
         String waits = waitFor("left") + "<userTask id='work'/><boundaryEvent id='right' attachedToRef='work'>"
                 + receives("paid", BY_ORDER) + "</boundaryEvent>" + waitFor("other", "shipped", BY_ORDER);
-        shop.deploy(
+        deploy(
                 fixed("paid", ""),
                 event("paid"),
                 event("shipped"),
@@ -106,6 +108,9 @@ class NullKeysTest extends SharedShop {
     void aCaseIsLogged() {
         try (CaseLab lab = new CaseLab(Map.of())) {
             lab.node.deployEvents(Map.of("paid.event", event("paid"), "in.channel", fixed("paid", "")));
+            Lab.eventually(
+                    "the channel is known",
+                    () -> !lab.node.pubsub.inbox().inboundChannels().isEmpty());
             lab.deployCase(
                     """
                     <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" xmlns:flowable="http://flowable.org/cmmn" targetNamespace="shop">
