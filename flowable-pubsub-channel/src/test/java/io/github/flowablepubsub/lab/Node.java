@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -21,6 +22,8 @@ import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 
 /** One node: a plain process engine with the plugin. */
 public final class Node implements AutoCloseable {
+
+    private static final int MAX_CLOSES = 20;
 
     public final ProcessEngine engine;
     public final PubSubRuntime pubsub;
@@ -95,8 +98,18 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /** Flowable unlocks its jobs while some of them still run, and aborts the close if it loses that race. */
     @Override
     public void close() {
-        stop.run();
+        for (int tries = 1; ; tries++) {
+            try {
+                stop.run();
+                return;
+            } catch (FlowableOptimisticLockingException e) {
+                if (tries == MAX_CLOSES) {
+                    throw e;
+                }
+            }
+        }
     }
 }

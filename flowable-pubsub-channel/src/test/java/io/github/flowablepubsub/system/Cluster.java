@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.system;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
@@ -13,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
@@ -99,19 +96,10 @@ final class Cluster implements AutoCloseable {
     }
 
     void replaceEngine(int index) {
-        closeNode(node(index));
+        node(index).close();
         pools.get(index).closeConnections();
         pools.set(index, new CountingPool(database));
         nodes.set(index, startEngine(pools.get(index)));
-    }
-
-    /** Flowable unlocks its jobs while some of them still run, and aborts the close if it loses that race. */
-    private static void closeNode(Node node) {
-        await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .ignoreException(FlowableOptimisticLockingException.class)
-                .atMost(Duration.ofMinutes(1))
-                .untilAsserted(node::close);
     }
 
     void createSubscription(ChannelSpec channel) {
@@ -177,7 +165,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(Cluster::closeNode);
+        nodes.forEach(Node::close);
         pools.forEach(CountingPool::closeConnections);
         server.close();
     }
