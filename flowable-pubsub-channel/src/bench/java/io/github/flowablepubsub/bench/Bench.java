@@ -34,6 +34,7 @@ public final class Bench {
         programs.put("slow", SlowStepBench::run);
         programs.put("nodes", NodesBench::run);
         programs.put("bulk", BulkBench::run);
+        programs.put("outage", OutageBench::run);
         programs.put("channels", ChannelsBench::run);
         programs.put("models", ModelCheckBench::run);
         return programs;
@@ -46,7 +47,7 @@ public final class Bench {
         System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // else Boot starts logging anew
     }
 
-    private static void quiet(String logger, Level level) {
+    static void quiet(String logger, Level level) {
         ((Logger) LoggerFactory.getLogger(logger)).setLevel(level);
     }
 

@@ -68,6 +68,7 @@ final class Scenario implements AutoCloseable {
     }
 
     void publish(String order) {
+        delivered.remove(order);
         published.put(order, System.nanoTime());
         pubsub.publish(Models.CHANNEL, Models.completion(order));
     }

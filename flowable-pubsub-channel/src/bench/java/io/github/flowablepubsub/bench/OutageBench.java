@@ -1,0 +1,292 @@
+package io.github.flowablepubsub.bench;
+
+import ch.qos.logback.classic.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.delegate.JavaDelegate;
+
+/**
+ * A called service fails for a part of the keys while traffic goes on, and then recovers. The channel retries only after
+ * an hour, and the benchmark moves the retries by SQL, so that it need not wait for a backoff to grow or to end.
+ */
+final class OutageBench {
+    private static final int FAILING_KEYS = Settings.number("keys", 10_000);
+    private static final int SUCCESSORS = Settings.number("successors", 1);
+    private static final int SAMPLES = Settings.number("samples", 1250);
+    private static final int RATE = Settings.number("rate", 50);
+    private static final int IDLE_SECONDS = Settings.number("seconds", 10);
+    private static final int WARM_UP = Settings.number("warmUp", 4000);
+    private static final int RECOVERED = Math.min(Settings.number("recovered", 4000), FAILING_KEYS * (1 + SUCCESSORS));
+    private static final int THREADS = 4;
+
+    /** The mean of the default backoff once it has reached its maximum. */
+    private static final int BACKOFF_SECONDS = 225;
+
+    private static final double LATENCY_TARGET = 1.5;
+    private static final double RECOVERY_TARGET = 0.9;
+    private static final String FAILING = "failing";
+
+    private static final String CHANNEL =
+            """
+            {"key": "%1$s", "channelType": "inbound", "type": "pubsub", "subscription": "%1$s-sub",
+             "policy": {"retry": {"initialDelay": "PT1H", "maxDelay": "PT1H"}},
+             "channelEventKeyDetection": {"fixedValue": "%2$s"}}
+            """
+                    .formatted(Models.CHANNEL, Models.EVENT_KEY);
+
+    /** Calls the service and waits again, so that a successor costs as much as the message before it. */
+    private static final String PROCESS =
+            """
+            <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+                xmlns:flowable="http://flowable.org/bpmn" targetNamespace="bench">
+              <process id="auftrag">
+                <startEvent id="start"/>
+                <sequenceFlow sourceRef="start" targetRef="wait"/>
+                <intermediateCatchEvent id="wait">
+                  <extensionElements>
+                    <flowable:eventType>%s</flowable:eventType>
+                    <flowable:eventCorrelationParameter name="auftragId" value="${auftragId}"/>
+                  </extensionElements>
+                </intermediateCatchEvent>
+                <sequenceFlow sourceRef="wait" targetRef="call"/>
+                <serviceTask id="call" flowable:class="%s"/>
+                <sequenceFlow sourceRef="call" targetRef="wait"/>
+              </process>
+            </definitions>
+            """
+                    .formatted(Models.EVENT_KEY, Service.class.getName());
+
+    /** The called service. */
+    public static final class Service implements JavaDelegate {
+        private static final AtomicInteger FAILURES = new AtomicInteger();
+        private static volatile boolean down;
+
+        @Override
+        public void execute(DelegateExecution execution) {
+            if (String.valueOf(execution.getVariable("auftragId")).startsWith(FAILING) && down) {
+                FAILURES.incrementAndGet();
+                throw new IllegalStateException("The service is unavailable");
+            }
+        }
+    }
+
+    /** The latencies of a phase's good messages, and what else happened per second. */
+    private record Phase(List<Double> millis, double transactions, double statements, double failures) {}
+
+    @FunctionalInterface
+    private interface Traffic {
+        List<Double> play() throws InterruptedException;
+    }
+
+    private final Scenario scenario;
+    private final Node node;
+    private final List<String> good;
+    private final List<String> failing;
+    private volatile Countdown countdown = new Countdown(0);
+
+    private OutageBench(Scenario scenario) {
+        this.scenario = scenario;
+        node = scenario.addNode(
+                THREADS + 6, settings -> settings.setRelayThreads(THREADS).setMeasures(Node.done(this::delivered)));
+        node.events()
+                .createDeployment()
+                .addChannelDefinition("outage.channel", CHANNEL)
+                .deploy();
+        node.engine
+                .getRepositoryService()
+                .createDeployment()
+                .addString("outage.bpmn20.xml", PROCESS)
+                .deploy();
+        good = Scenario.start(node, "good", SAMPLES);
+        failing = Scenario.start(node, FAILING, FAILING_KEYS);
+    }
+
+    static Report run(Postgres server) throws Exception {
+        Bench.quiet("io.github.flowablepubsub", Level.ERROR);
+        Bench.quiet("org.flowable", Level.OFF);
+        try (Scenario scenario = new Scenario(server)) {
+            return new OutageBench(scenario).measure();
+        }
+    }
+
+    private void delivered(String order) {
+        scenario.delivered(order);
+        if (countdown.left() > 0) {
+            countdown.one();
+        }
+    }
+
+    /** The normal figures come last, so that a JVM that is still compiling can't flatter the outage's. */
+    private Report measure() throws Exception {
+        relayRate(good, WARM_UP);
+        Service.down = true;
+        Phase onset = onset();
+        addSuccessors();
+        Phase idleWithBacklog = phase(OutageBench::noTraffic);
+        retryWithin(BACKOFF_SECONDS);
+        Phase outage = phase(() -> traffic(() -> true));
+        double recovery = recoveryRate();
+        double relay = relayRate(failing, RECOVERED);
+        Phase idle = phase(OutageBench::noTraffic);
+        Phase normal = phase(() -> traffic(() -> true));
+
+        Report report = new Report(
+                Stats.text(
+                        "%d keys fail, each with %d successor(s); %d good messages a second",
+                        FAILING_KEYS, SUCCESSORS, RATE),
+                "phase",
+                "good messages",
+                "median ms",
+                "p99 ms",
+                "transactions/s",
+                "statements/s",
+                "failures/s");
+        row(report, "normal", normal);
+        row(report, "onset: all failing keys are due", onset);
+        row(report, "outage: each is retried once in " + BACKOFF_SECONDS + " s", outage);
+        row(report, "no traffic, no backlog", idle);
+        row(report, "no traffic, all failing keys in backoff", idleWithBacklog);
+        double latency = Stats.percentile(outage.millis(), 99) / Stats.percentile(normal.millis(), 99);
+        return report.note(Stats.text(
+                        "p99 in the outage: %.2f of normal; target: at most %s, %s",
+                        latency, LATENCY_TARGET, Report.verdict(latency <= LATENCY_TARGET)))
+                .note(Stats.text(
+                        "The first %d messages after the recovery: %.0f/s, %.2f of relay's %.0f/s; target: at least %s, %s",
+                        RECOVERED,
+                        recovery,
+                        recovery / relay,
+                        relay,
+                        RECOVERY_TARGET,
+                        Report.verdict(recovery / relay >= RECOVERY_TARGET)));
+    }
+
+    private static void row(Report report, String name, Phase phase) {
+        List<Double> millis = phase.millis();
+        report.row(
+                name,
+                millis.size(),
+                millis.isEmpty() ? "" : Stats.text("%.1f", Stats.median(millis)),
+                millis.isEmpty() ? "" : Stats.text("%.1f", Stats.percentile(millis, 99)),
+                Stats.text("%.1f", phase.transactions()),
+                Stats.text("%.1f", phase.statements()),
+                Stats.text("%.1f", phase.failures()));
+    }
+
+    private Phase phase(Traffic traffic) throws SQLException, InterruptedException {
+        Cost.reset(scenario.db);
+        int failuresBefore = Service.FAILURES.get();
+        long start = System.nanoTime();
+        List<Double> millis = traffic.play();
+        double seconds = (System.nanoTime() - start) / 1e9;
+        Cost cost = Cost.of(scenario.db);
+        return new Phase(
+                millis,
+                cost.transactions() / seconds,
+                cost.statements() / seconds,
+                (Service.FAILURES.get() - failuresBefore) / seconds);
+    }
+
+    /** Publishes on a fixed schedule, so that a slow node does not get fewer messages. */
+    private List<Double> traffic(BooleanSupplier goesOn) throws InterruptedException {
+        List<String> sent = new ArrayList<>();
+        long start = System.nanoTime();
+        while (sent.size() < good.size() && goesOn.getAsBoolean()) {
+            LockSupport.parkNanos(start + TimeUnit.SECONDS.toNanos(sent.size()) / RATE - System.nanoTime());
+            String order = good.get(sent.size());
+            scenario.publish(order);
+            sent.add(order);
+        }
+        return scenario.latencies(sent, Duration.ofMinutes(1));
+    }
+
+    private static List<Double> noTraffic() throws InterruptedException {
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        return List.of();
+    }
+
+    /** The first message of each failing key fails, as fast as the workers can. */
+    private Phase onset() throws SQLException, InterruptedException {
+        Service.FAILURES.set(0);
+        storeWhileStopped(failing);
+        scenario.rate(good.subList(0, 1)); // waits for the subscriber to connect
+        Phase onset = phase(() -> traffic(() -> Service.FAILURES.get() < FAILING_KEYS));
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+        while (Service.FAILURES.get() < FAILING_KEYS) {
+            if (System.nanoTime() > deadline) {
+                throw new IllegalStateException("Only " + Service.FAILURES + " keys were attempted in 10 minutes");
+            }
+            Thread.sleep(100);
+        }
+        return onset;
+    }
+
+    /** Publishes the successors, and gives the relay up to 30 seconds to visit them. */
+    private void addSuccessors() throws SQLException, InterruptedException {
+        repeated(failing, FAILING_KEYS * SUCCESSORS).forEach(scenario::publish);
+        scenario.pubsub.awaitEmpty(Models.CHANNEL + "-sub", Duration.ofMinutes(10));
+        for (int second = 0; second < 30; second++) {
+            Cost.reset(scenario.db);
+            Thread.sleep(1000);
+            if (Cost.of(scenario.db).transactions() < 20) {
+                return;
+            }
+        }
+    }
+
+    /** Spreads the retries evenly over so many seconds, after two seconds in which the update's dead tuples are removed. */
+    private void retryWithin(int seconds) throws SQLException {
+        scenario.db.sql(
+                """
+                update FLW_PUBSUB_INBOX
+                set NEXT_ATTEMPT_ = now() + make_interval(secs => 2 + %d * substr(ORDER_KEY_, %d)::float / %d)
+                where STATE_ = 'OPEN' and ORDER_KEY_ like '%s%%' and NEXT_ATTEMPT_ > now()
+                """
+                        .formatted(seconds, FAILING.length() + 1, FAILING_KEYS, FAILING),
+                "vacuum analyze FLW_PUBSUB_INBOX");
+    }
+
+    /** Makes all retries due at once. The node keeps running, and has to find them. */
+    private double recoveryRate() throws SQLException, InterruptedException {
+        scenario.db.sql(
+                "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = now() + interval '1 hour'"
+                        + " where STATE_ = 'OPEN' and REASON_ = 'PROCESS_FAILED'",
+                "vacuum analyze",
+                "checkpoint");
+        countdown = new Countdown(RECOVERED);
+        Service.down = false;
+        retryWithin(0);
+        countdown.await(scenario.db);
+        return RECOVERED / countdown.seconds();
+    }
+
+    /** Measures as {@link RelayBench} does, without what is left of the backlog. */
+    private double relayRate(List<String> orders, int messages) throws SQLException, InterruptedException {
+        node.plugin.runtime().stop();
+        scenario.db.sql("delete from FLW_PUBSUB_INBOX where STATE_ <> 'DONE'");
+        countdown = new Countdown(messages);
+        storeWhileStopped(repeated(orders, messages));
+        countdown.await(scenario.db);
+        return messages / countdown.seconds();
+    }
+
+    private void storeWhileStopped(List<String> orders) throws SQLException {
+        node.plugin.runtime().stop();
+        Messages.store(node.store(), orders);
+        scenario.db.sql("vacuum analyze", "checkpoint");
+        node.plugin.runtime().start();
+    }
+
+    private static List<String> repeated(List<String> orders, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> orders.get(i % orders.size()))
+                .toList();
+    }
+}
