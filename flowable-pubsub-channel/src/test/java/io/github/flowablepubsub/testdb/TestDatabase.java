@@ -71,7 +71,6 @@ public enum TestDatabase {
     }
 
     private static String newH2Url() {
-        // H2's result cache can miss a concurrent commit, also for a query that is repeated under a lock.
-        return "jdbc:h2:mem:" + newName() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000;OPTIMIZE_REUSE_RESULTS=FALSE";
+        return "jdbc:h2:mem:" + newName() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000";
     }
 }
