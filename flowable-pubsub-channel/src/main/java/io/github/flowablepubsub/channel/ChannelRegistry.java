@@ -187,7 +187,7 @@ public final class ChannelRegistry {
                 find(id).ifPresent(known -> deployed.put(id, known.consuming(names(known.config()))));
             }
         }
-        tellUnusable(failed);
+        reportUnusable(failed);
         boolean undeployed = !deployed.keySet().containsAll(channels.keySet());
         named = Map.copyOf(files);
         update(deployed);
@@ -269,7 +269,7 @@ public final class ChannelRegistry {
         return config.subscriptions().stream().map(fullName).collect(Collectors.toSet());
     }
 
-    private void tellUnusable(Map<ChannelId, String> failed) {
+    private void reportUnusable(Map<ChannelId, String> failed) {
         failed.forEach((id, reason) -> {
             if (!reason.equals(unusable.get(id))) {
                 log.error(
@@ -287,7 +287,7 @@ public final class ChannelRegistry {
         Map<String, ChannelId> last = new HashMap<>();
         deployed.forEach((id, channel) -> channel.subscriptions().forEach(name -> last.put(name, id)));
         deployed.replaceAll((id, channel) -> {
-            channel.subscriptions().forEach(name -> tellTaken(id, name, last));
+            channel.subscriptions().forEach(name -> warnIfTaken(id, name, last));
             return channel.consuming(channel.subscriptions().stream()
                     .filter(name -> id.equals(last.get(name)))
                     .collect(Collectors.toSet()));
@@ -295,11 +295,11 @@ public final class ChannelRegistry {
         Collection<RegisteredChannel> before = consuming();
         owners = Map.copyOf(last);
         channels = Map.copyOf(deployed);
-        tellListeners(before, consuming());
+        notifyListeners(before, consuming());
     }
 
     /** Warns that another channel has taken a channel's subscription, once for each new owner. */
-    private void tellTaken(ChannelId id, String subscription, Map<String, ChannelId> last) {
+    private void warnIfTaken(ChannelId id, String subscription, Map<String, ChannelId> last) {
         ChannelId owner = last.get(subscription);
         if (!id.equals(owner) && !Objects.equals(owner, owners.get(subscription))) {
             log.warn(
@@ -318,7 +318,7 @@ public final class ChannelRegistry {
      * Notifies the listeners of removed, new and changed channels. A redeployed channel counts as changed, because it
      * has a new model.
      */
-    private void tellListeners(Collection<RegisteredChannel> before, Collection<RegisteredChannel> now) {
+    private void notifyListeners(Collection<RegisteredChannel> before, Collection<RegisteredChannel> now) {
         for (Listener listener : listeners) {
             before.stream()
                     .map(RegisteredChannel::id)

@@ -50,7 +50,7 @@ final class PropertyCheck {
     static final Map<String, RecordComponent> PROPERTIES = properties("", ChannelConfig.class);
 
     private static final String EVENTS = "policy.events.";
-    private static final int MAX_TOLD = 30;
+    private static final int MAX_REPORTED = 30;
     private static final int MAX_LENGTH = 80;
 
     private final UnaryOperator<String> placeholders;
@@ -425,7 +425,7 @@ final class PropertyCheck {
 
     /** Records a problem unless the condition holds, or a problem at or below that path is already recorded. */
     void require(boolean condition, String path, String message) {
-        if (!condition && problems.keySet().stream().noneMatch(told -> (told + ".").startsWith(path + "."))) {
+        if (!condition && problems.keySet().stream().noneMatch(reported -> (reported + ".").startsWith(path + "."))) {
             problems.put(path, names.apply(path) + ": " + message);
         }
     }
@@ -435,7 +435,7 @@ final class PropertyCheck {
         if (!problems.isEmpty()) {
             String count = problems.size() == 1 ? ":" : " for " + problems.size() + " reasons:";
             throw exception.apply(problems.values().stream()
-                    .limit(MAX_TOLD)
+                    .limit(MAX_REPORTED)
                     .collect(Collectors.joining("\n - ", title + count + "\n - ", "")));
         }
     }

@@ -31,7 +31,7 @@ public final class Decision {
      * The longest time between two delivery attempts of a message whose receiver is suspended or has not sent its
      * request yet, or that waits for a unique instance to end.
      */
-    static final Duration LOOK_INTERVAL = Duration.ofHours(1);
+    static final Duration POLL_INTERVAL = Duration.ofHours(1);
 
     /** The maximum length of an error text, which fits the column on every database. */
     private static final int MAX_ERROR = 2000;
@@ -93,10 +93,10 @@ public final class Decision {
         }
         // The wake-up at the end of an instance can be lost, for example if its node stops then, so also poll.
         boolean behindInstance = awaited.configurations().contains(MatchKeys.ANY_INSTANCE);
-        OffsetDateTime look = behindInstance && nextLook(facts).isBefore(expires) ? nextLook(facts) : expires;
+        OffsetDateTime next = behindInstance && nextPoll(facts).isBefore(expires) ? nextPoll(facts) : expires;
         String error = text(outcome.detail() + note(facts));
-        RowChange change = RowChange.waiting(reason, look, expires, error);
-        return alarm(change, look, facts, alarmAfter(policy)).awaiting(awaited);
+        RowChange change = RowChange.waiting(reason, next, expires, error);
+        return withAlert(change, next, facts, alarmAfter(policy)).awaiting(awaited);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class Decision {
      *
      * @param after null for no alert
      */
-    private static RowChange alarm(RowChange change, OffsetDateTime next, Facts facts, @Nullable Duration after) {
+    private static RowChange withAlert(RowChange change, OffsetDateTime next, Facts facts, @Nullable Duration after) {
         WaitTimes running = facts.row().waiting();
         WaitTimes waiting = running == null ? new WaitTimes(facts.now(), null) : running;
         if (after == null || waiting.alarmedAt() != null) {
@@ -128,14 +128,14 @@ public final class Decision {
      * request yet. An attempt at least once an hour catches changes that cause no wake-up.
      */
     private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
-        OffsetDateTime next = nextLook(facts);
+        OffsetDateTime next = nextPoll(facts);
         RowChange change = RowChange.waiting(outcome.reason(), next, null, text(outcome.detail()));
         Duration alarmAfter = outcome.holdsUpOthers() ? Duration.ZERO : alarmAfter(policy);
-        return alarm(change, next, facts, alarmAfter).awaiting(outcome.awaited());
+        return withAlert(change, next, facts, alarmAfter).awaiting(outcome.awaited());
     }
 
-    private static OffsetDateTime nextLook(Facts facts) {
-        return facts.now().plus(Duration.ofMillis((long) (LOOK_INTERVAL.toMillis() * (1 + facts.jitter()) / 2)));
+    private static OffsetDateTime nextPoll(Facts facts) {
+        return facts.now().plus(Duration.ofMillis((long) (POLL_INTERVAL.toMillis() * (1 + facts.jitter()) / 2)));
     }
 
     private static String note(Facts facts) {

@@ -192,7 +192,7 @@ final class DeliveryAttempt {
      * Returns whether a message that this attempt left waiting needs another attempt, because it now has a receiver or
      * its receiver is now suspended. Call it after the commit.
      */
-    boolean waitsInVain() {
+    boolean needsAnotherAttempt() {
         if (change == null || change.state() != MessageState.WAITING) {
             return false;
         }

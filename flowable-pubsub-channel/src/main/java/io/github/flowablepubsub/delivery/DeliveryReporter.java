@@ -98,7 +98,7 @@ public final class DeliveryReporter {
         } else if (reason != null && reason.isFailure()) {
             events.publish(new InboxEvent.DeliveryFailed(
                     message, reason, row.consecutiveFailures() + 1, change.nextAttempt()));
-        } else if (change.alarm()) {
+        } else if (change.raisesAlert()) {
             OffsetDateTime since = Objects.requireNonNull(change.waiting()).since();
             events.publish(new InboxEvent.Alarmed(message, Objects.requireNonNull(reason), since, change.expiresAt()));
         }
@@ -128,7 +128,7 @@ public final class DeliveryReporter {
         String what;
         if (change.state() == MessageState.PARKED) {
             what = "were parked";
-        } else if (change.alarm()) {
+        } else if (change.raisesAlert()) {
             what = "raised an alert";
         } else if (reason != null && reason.isFailure()) {
             what = "failed";
@@ -164,7 +164,7 @@ public final class DeliveryReporter {
                     row.attemptNumber(),
                     detail,
                     job ? "move its dead-letter job" : "with PubSubInboxService");
-        } else if (change.alarm()) {
+        } else if (change.raisesAlert()) {
             log.warn(
                     "Message waiting since {}, buffered until {}, as {} ({}, attempt {}): {}. {}, and it is delivered; or"
                             + " discard it with PubSubInboxService, or by SQL, see docs/operations.md",

@@ -260,7 +260,7 @@ public final class InboxDelivery {
                 return writeOutcome(abandoned, timeout == null ? NODE_DIED : timeout);
             }
             // A receiver that subscribed between the search and the commit could not see the waiting row to wake it.
-            if (attempt.waitsInVain()) {
+            if (attempt.needsAnotherAttempt()) {
                 long row = attempt.message().row().id();
                 boolean opened = transactions.call(session -> session.inbox().open(row));
                 return opened ? Next.AGAIN.afterProgress() : committed.next();

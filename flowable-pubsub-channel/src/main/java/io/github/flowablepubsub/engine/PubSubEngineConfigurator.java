@@ -134,7 +134,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
      * first, as it does when the database is already closed. Spring calls this method on a bean.
      */
     public void close() {
-        tell(PubSubRuntime::close);
+        notifyRuntime(PubSubRuntime::close);
     }
 
     /**
@@ -209,7 +209,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                         return new PublishingAdapter(channel, publisher, connections(registry), settings.tracing);
                     },
                     name -> connections(registry).autoCreate().subscription(settings.connection.fullName(name)),
-                    () -> tell(PubSubRuntime::channelsChanged)));
+                    () -> notifyRuntime(PubSubRuntime::channelsChanged)));
             addDeployers(registry, validator);
             ChannelCacheLock.install(registry);
         }
@@ -223,7 +223,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     }
 
     /** Notifies the runtime, if it exists yet. A runtime that is created later reads the current deployments itself. */
-    private void tell(Consumer<PubSubRuntime> what) {
+    private void notifyRuntime(Consumer<PubSubRuntime> what) {
         Optional.ofNullable(runtime).ifPresent(what);
     }
 
@@ -235,8 +235,8 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                 EventDeploymentManager manager = registry.getDeploymentManager();
                 List<Deployer> deployers = new ArrayList<>(manager.getDeployers());
                 deployers.add(0, validator);
-                deployers.add(PubSubEngineConfigurator.this::tellOfEvents);
-                deployers.add(PubSubEngineConfigurator.this::tellModelCheck);
+                deployers.add(PubSubEngineConfigurator.this::notifyOfEvents);
+                deployers.add(PubSubEngineConfigurator.this::notifyModelCheck);
                 manager.setDeployers(deployers);
             }
 
@@ -245,18 +245,18 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         });
     }
 
-    private void tellModelCheck(EventDeploymentEntity deployment) {
+    private void notifyModelCheck(EventDeploymentEntity deployment) {
         if (deployment.isNew()) {
-            AfterCommit.run(() -> tell(PubSubRuntime::modelsDeployed));
+            AfterCommit.run(() -> notifyRuntime(PubSubRuntime::modelsDeployed));
         }
     }
 
-    private void tellOfEvents(EventDeploymentEntity deployment) {
+    private void notifyOfEvents(EventDeploymentEntity deployment) {
         List<EventDefinitionEntity> events = deployment.getDeployedArtifacts(EventDefinitionEntity.class);
         if (deployment.isNew() && events != null) {
             List<String> keys =
                     events.stream().map(EventDefinitionEntity::getKey).toList();
-            AfterCommit.run(() -> tell(running -> running.eventsDeployed(keys)));
+            AfterCommit.run(() -> notifyRuntime(running -> running.eventsDeployed(keys)));
         }
     }
 
@@ -310,7 +310,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
 
     /** Listens for an engine's deployments and new event subscriptions; for those once per dispatcher, because engines may share one. */
     private void listenTo(AbstractEngineConfiguration engine) {
-        new DeploymentSignal(() -> tell(PubSubRuntime::modelsDeployed)).addTo(engine);
+        new DeploymentSignal(() -> notifyRuntime(PubSubRuntime::modelsDeployed)).addTo(engine);
         FlowableEventDispatcher dispatcher = engine.getEventDispatcher();
         if (runtime != null && dispatcher != null && dispatchers.add(dispatcher)) {
             dispatcher.addEventListener(

@@ -26,7 +26,7 @@ final class BulkRepair {
     private static final int MAX_TRIES = 5;
 
     /** How long to wait for a message that is being delivered. */
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration LOCK_TIMEOUT = Duration.ofMillis(200);
 
     private final InboxTransactions transactions;
     private final MessageRepair repair;
@@ -135,7 +135,9 @@ final class BulkRepair {
 
     private RepairResult change(Seen seen) {
         OperatorAction action = new OperatorAction(kind, actor, why, AuditTrail.mark(operation));
-        return kind == Kind.DISCARD ? repair.discard(seen, action, PATIENCE) : repair.retry(seen, action, PATIENCE);
+        return kind == Kind.DISCARD
+                ? repair.discard(seen, action, LOCK_TIMEOUT)
+                : repair.retry(seen, action, LOCK_TIMEOUT);
     }
 
     private void count(RepairResult result) {

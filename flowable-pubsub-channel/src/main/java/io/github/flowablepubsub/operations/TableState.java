@@ -67,7 +67,7 @@ public final class TableState {
     /**
      * The {@code System.nanoTime()} at which the first refresh since the last successful one began; 0 if there is none.
      */
-    private volatile long vain;
+    private volatile long unansweredSince;
 
     private boolean failing;
 
@@ -111,19 +111,19 @@ public final class TableState {
      * Returns the statistics, waiting for a refresh if they are stale. If the refresh fails or takes too long, the
      * cached values are returned. Once a caller has timed out, others do not wait for the same refresh.
      *
-     * @param patience the maximum time to wait
+     * @param timeout the maximum time to wait
      */
-    public Snapshot look(Duration patience) {
+    public Snapshot look(Duration timeout) {
         Future<?> current = refresh();
         if (current == slow) {
             return last;
         }
         try {
-            var unused = current.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = current.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            slow = patience.isZero() ? slow : current;
+            slow = timeout.isZero() ? slow : current;
             log.trace("The values of {} are the last ones", last.at(), e);
         }
         return last;
@@ -134,7 +134,7 @@ public final class TableState {
      * zero if none is outstanding. Never blocks.
      */
     public Duration away() {
-        long since = vain;
+        long since = unansweredSince;
         return since == 0 ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - since));
     }
 
@@ -142,7 +142,7 @@ public final class TableState {
         long now = System.nanoTime();
         if (reading.isDone() && (last.at() == null || now - readAt > period.toNanos())) {
             readAt = now;
-            vain = vain == 0 ? now : vain;
+            unansweredSince = unansweredSince == 0 ? now : unansweredSince;
             try {
                 reading = CompletableFuture.runAsync(this::readSurvivingFailures, executor);
             } catch (RejectedExecutionException e) {
@@ -156,7 +156,7 @@ public final class TableState {
         try {
             Snapshot fresh = transactions.call(session -> read(session.operators()));
             last = fresh;
-            vain = 0;
+            unansweredSince = 0;
             failing = false;
             listeners.forEach(listener -> listener.accept(fresh));
         } catch (RuntimeException | Error e) {

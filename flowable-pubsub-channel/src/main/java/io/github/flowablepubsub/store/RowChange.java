@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAt the end of the message's time to live
  * @param error null keeps the current value
  * @param waiting when the row began to wait; null if it no longer waits
- * @param alarm whether this change raises the row's one alert for waiting longer than {@code policy.buffer.alarmAfter}
+ * @param raisesAlert whether this change raises the row's one alert for waiting longer than {@code policy.buffer.alarmAfter}
  * @param awaited the keys by which a new subscription wakes the row; null if none does
  */
 @Internal
@@ -25,7 +25,7 @@ public record RowChange(
         @Nullable OffsetDateTime failedSince,
         @Nullable String error,
         @Nullable WaitTimes waiting,
-        boolean alarm,
+        boolean raisesAlert,
         @Nullable MatchKeys awaited,
         Triggered triggered) {
 
@@ -85,11 +85,13 @@ public record RowChange(
     }
 
     public RowChange failingSince(@Nullable OffsetDateTime time) {
-        return new RowChange(state, reason, nextAttempt, expiresAt, time, error, waiting, alarm, awaited, triggered);
+        return new RowChange(
+                state, reason, nextAttempt, expiresAt, time, error, waiting, raisesAlert, awaited, triggered);
     }
 
     public RowChange at(OffsetDateTime time) {
-        return new RowChange(state, reason, time, expiresAt, failedSince, error, waiting, alarm, awaited, triggered);
+        return new RowChange(
+                state, reason, time, expiresAt, failedSince, error, waiting, raisesAlert, awaited, triggered);
     }
 
     public RowChange withWaitTimes(@Nullable WaitTimes since, boolean raised) {
@@ -100,6 +102,6 @@ public record RowChange(
     /** Returns a copy with the match keys by which a new subscription wakes the row. */
     public RowChange awaiting(@Nullable MatchKeys other) {
         return new RowChange(
-                state, reason, nextAttempt, expiresAt, failedSince, error, waiting, alarm, other, triggered);
+                state, reason, nextAttempt, expiresAt, failedSince, error, waiting, raisesAlert, other, triggered);
     }
 }

@@ -30,8 +30,8 @@ final class DatabaseWaits {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
     private static final Duration UNTIL_NEXT_CHECK = Duration.ofMillis(100);
 
     /**
@@ -96,14 +96,14 @@ final class DatabaseWaits {
                 }
                 overdue.put(this, new Overdue(error, inProcess));
             }
-            sleep(Comparators.max(SHORTEST_PAUSE, Comparators.min(elapsed().dividedBy(4), LONGEST_PAUSE)));
+            sleep(Comparators.max(MIN_BACKOFF, Comparators.min(elapsed().dividedBy(4), MAX_BACKOFF)));
             return true;
         }
 
         /** Pauses before the next try of work that waits for something other than the database, without a timeout. */
         void retryWithoutTimeout() {
             close();
-            sleep(SHORTEST_PAUSE);
+            sleep(MIN_BACKOFF);
             since = System.nanoTime();
         }
 

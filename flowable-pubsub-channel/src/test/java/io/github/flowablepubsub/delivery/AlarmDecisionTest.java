@@ -44,7 +44,7 @@ class AlarmDecisionTest {
     void theFirstLookBeginsToCountAndTheNextIsInTime() {
         RowChange change = decide(NO_MATCH, 0, null, Duration.ofMinutes(10));
         assertThat(change.waiting()).isEqualTo(new WaitTimes(NOW, null));
-        assertThat(change.alarm()).isFalse();
+        assertThat(change.raisesAlert()).isFalse();
         assertThat(change.nextAttempt()).isEqualTo(NOW.plusMinutes(10));
         assertThat(change.expiresAt()).isEqualTo(EXPIRES);
     }
@@ -54,7 +54,7 @@ class AlarmDecisionTest {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(9), null);
         RowChange change = decide(NO_MATCH, since);
         assertThat(change.waiting()).isEqualTo(since);
-        assertThat(change.alarm()).isFalse();
+        assertThat(change.raisesAlert()).isFalse();
         assertThat(change.nextAttempt()).isEqualTo(NOW.plusMinutes(1));
     }
 
@@ -63,11 +63,11 @@ class AlarmDecisionTest {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(10), null);
         for (Outcome outcome : Set.of(NO_MATCH, UNKNOWN, SUSPENDED)) {
             RowChange raised = decide(outcome, since);
-            assertThat(raised.alarm()).isTrue();
+            assertThat(raised.raisesAlert()).isTrue();
             assertThat(raised.state()).isEqualTo(MessageState.WAITING);
             assertThat(raised.waiting()).isEqualTo(new WaitTimes(since.since(), NOW));
             RowChange after = decide(outcome, new WaitTimes(since.since(), NOW.minusSeconds(1)));
-            assertThat(after.alarm()).isFalse();
+            assertThat(after.raisesAlert()).isFalse();
             assertThat(after.waiting()).isEqualTo(new WaitTimes(since.since(), NOW.minusSeconds(1)));
             assertThat(after.nextAttempt()).isEqualTo(raised.nextAttempt());
         }
@@ -77,7 +77,7 @@ class AlarmDecisionTest {
     @Test
     void withoutItNothingIsLookedAtEarlier() {
         RowChange change = decide(NO_MATCH, 2, new WaitTimes(NOW.minusDays(2), null), Duration.ZERO);
-        assertThat(change.alarm()).isFalse();
+        assertThat(change.raisesAlert()).isFalse();
         assertThat(change.nextAttempt()).isEqualTo(EXPIRES);
     }
 

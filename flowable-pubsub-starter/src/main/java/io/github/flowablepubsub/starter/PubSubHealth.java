@@ -129,10 +129,10 @@ final class PubSubHealth {
                             + longest.message().row() + "); the log has its stack trace",
                     UP);
         }
-        Duration away = runtime.table().away();
-        if (away.compareTo(TableState.PERIOD) > 0) {
+        Duration unavailable = runtime.table().away();
+        if (unavailable.compareTo(TableState.PERIOD) > 0) {
             warnings.put(
-                    "the database has been unavailable for " + words(away)
+                    "the database has been unavailable for " + words(unavailable)
                             + ": the table figures are stale; check the database and the log",
                     UP);
         }

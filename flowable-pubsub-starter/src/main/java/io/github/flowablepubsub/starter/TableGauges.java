@@ -34,7 +34,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, ApplicationContextAware {
 
     /** How long a scrape waits, once, for the refresh of stale table statistics. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
     private static final List<MessageState> STATES =
             List.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED);
@@ -80,7 +80,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
                 .strongReference(true)
                 .register(registry);
         TableState table = runtime.table();
-        Gauge.builder("flowable.pubsub.inbox.away", table, TableGauges::away)
+        Gauge.builder("flowable.pubsub.inbox.away", table, TableGauges::secondsUnavailable)
                 .description("for how long the database has been unavailable; 0 while it answers")
                 .baseUnit("seconds")
                 .strongReference(true)
@@ -89,7 +89,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
             Gauge.builder(
                             "flowable.pubsub.inbox.oldest.age",
                             table,
-                            t -> seconds(t.look(PATIENCE).oldest(state)))
+                            t -> seconds(t.look(REFRESH_TIMEOUT).oldest(state)))
                     .description(
                             state == MessageState.OPEN
                                     ? "for how long the open message has been due that is due for longest"
@@ -121,7 +121,8 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         }
         for (String channel : wanted) {
             channels.computeIfAbsent(channel, key -> STATES.stream()
-                    .map(state -> messages(table, key, t -> t.look(PATIENCE).rows(key, state), state))
+                    .map(state ->
+                            messages(table, key, t -> t.look(REFRESH_TIMEOUT).rows(key, state), state))
                     .toList());
         }
     }
@@ -135,7 +136,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
                 .register(registry);
     }
 
-    private static double away(TableState table) {
+    private static double secondsUnavailable(TableState table) {
         table.look();
         return seconds(table.away());
     }

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class Schedule {
 
     /** The time at which a lane's backoff should end. It may be stale, so the lane is checked again then. */
-    private record Alarm(long due, Lane lane) {}
+    private record BackoffEnd(long due, Lane lane) {}
 
     private final Set<Lane> ready = new LinkedHashSet<>();
     // Compare nanoTime values by their difference, because they may overflow.
-    private final Queue<Alarm> backingOff = new PriorityQueue<>((a, b) -> Long.signum(a.due() - b.due()));
+    private final Queue<BackoffEnd> backingOff = new PriorityQueue<>((a, b) -> Long.signum(a.due() - b.due()));
 
     void addTo(Set<Lane> lanes) {
         lanes.addAll(ready);
-        backingOff.forEach(alarm -> lanes.add(alarm.lane()));
+        backingOff.forEach(end -> lanes.add(end.lane()));
     }
 
     boolean hasReady() {
@@ -37,7 +37,7 @@ final class Schedule {
             ready.remove(lane);
         } else if (lane.backsOff()) {
             ready.remove(lane);
-            backingOff.add(new Alarm(lane.due(), lane));
+            backingOff.add(new BackoffEnd(lane.due(), lane));
         } else {
             ready.add(lane);
         }

@@ -48,7 +48,7 @@ class Report {
     }
 
     /** Prints the addresses for inspecting the application while it stays up. */
-    void look() {
+    void printAddresses() {
         out.printf("%nThe app stays up for a look; Ctrl+C stops it.%n%n");
         out.printf("    Health    %s%n", surroundings.healthUrl());
         if (surroundings.database().startsWith("jdbc:h2:mem:")) {

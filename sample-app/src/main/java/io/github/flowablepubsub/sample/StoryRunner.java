@@ -45,7 +45,7 @@ class StoryRunner implements ExitCodeGenerator {
         report.result(ending, deviations, Duration.ofNanos(System.nanoTime() - begin));
         exitCode = deviations.isEmpty() ? 0 : 1;
         if (!properties.exit()) {
-            report.look();
+            report.printAddresses();
         }
     }
 

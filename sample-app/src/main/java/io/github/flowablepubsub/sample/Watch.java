@@ -18,7 +18,7 @@ class Watch implements InboxListener {
      * The polling interval for changes that cause no event: tokens, invoices, duplicates, and messages that begin to
      * wait.
      */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** Thrown when an awaited condition misses its deadline; the message names the condition. */
     static final class NotInTime extends RuntimeException {
@@ -51,17 +51,17 @@ class Watch implements InboxListener {
      * @param deadline as {@link System#nanoTime()}
      * @throws NotInTime if the deadline passes
      */
-    <T> T until(String what, long deadline, Supplier<T> look, Predicate<? super T> done) {
+    <T> T until(String what, long deadline, Supplier<T> query, Predicate<? super T> done) {
         while (true) {
             long seen = changes();
-            T found = look.get();
+            T found = query.get();
             if (done.test(found)) {
                 return found;
             }
             if (deadline - System.nanoTime() <= 0) {
                 throw new NotInTime(what);
             }
-            pause(seen, Math.min(deadline - System.nanoTime(), LOOK_AGAIN.toNanos()));
+            pause(seen, Math.min(deadline - System.nanoTime(), POLL_INTERVAL.toNanos()));
         }
     }
 

@@ -145,12 +145,12 @@ public final class Comparison implements AutoCloseable {
     private void stopDatabase() throws SQLException, InterruptedException {
         for (Way way : Way.values()) {
             await(() -> pubSub.unacked(Fault.KILLED.subscription(way)) == 0);
-            start(way, Fault.DATABASE_AWAY, 1);
+            start(way, Fault.DATABASE_DOWN, 1);
         }
         int port = database.getPort();
         database.stop();
         for (Way way : Way.values()) {
-            publish(way, Fault.DATABASE_AWAY, 1);
+            publish(way, Fault.DATABASE_DOWN, 1);
         }
         Thread.sleep(OUTAGE_MILLIS);
         database = Server.createTcpServer("-tcpPort", String.valueOf(port)).start();

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.sample.comparison;
 /** The faults that the comparison puts each receiver through. */
 enum Fault {
     KILLED("The app is killed in the middle of the message"),
-    DATABASE_AWAY("The database is down for minutes"),
+    DATABASE_DOWN("The database is down for minutes"),
     EARLY("The message comes a minute before its order"),
     DAY_EARLY("The message comes a day before its order"),
     DUPLICATE("The message comes twice"),
