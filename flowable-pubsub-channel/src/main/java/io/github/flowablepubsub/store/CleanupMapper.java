@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import java.util.Collection;
 import java.util.List;
+import org.apache.ibatis.annotations.Param;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ public interface CleanupMapper {
     List<LockRow> lockRows(ChannelId channel, String after, long micros, int limit);
 
     /** Locks the given lanes, skipping those that are locked elsewhere. Returns the order keys that it locked. */
-    List<String> lockLanes(ChannelId channel, Collection<String> orderKeys);
+    List<String> lockLanes(ChannelId channel, @Param("many") Collection<String> orderKeys);
 
     /** Deletes the lock rows of these lanes. They are recreated on demand. */
     int removeLanes(ChannelId channel, Collection<String> orderKeys);

@@ -6,8 +6,10 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.ibatis.executor.parameter.ParameterHandler;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
@@ -24,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A MyBatis language driver for statements with a collection parameter named {@code many}. An insert repeats its
  * {@code values} tuple for each element, whose properties must have the same types as in {@link NewMessage}. A query
- * repeats its last placeholder. It replaces {@code foreach}, which parses all placeholders on each call and took half
- * of the time to store messages.
+ * repeats the placeholder {@code many} for each distinct element. It replaces {@code foreach}, which parses all
+ * placeholders on each call and took half of the time to store messages.
  */
 @Internal
 public final class ManyValues extends XMLLanguageDriver {
+
+    private static final String MANY = "many";
 
     @Override
     public SqlSource createSqlSource(Configuration configuration, XNode script, @Nullable Class<?> parameterType) {
@@ -36,15 +40,27 @@ public final class ManyValues extends XMLLanguageDriver {
                 super.createSqlSource(configuration, script, NewMessage.class).getBoundSql(null);
         boolean insert = script.getName().equals("insert");
         String sql = one.getSql();
-        int start = insert ? sql.indexOf("(", sql.indexOf("values")) : sql.lastIndexOf('?');
+        int start = insert ? sql.indexOf("(", sql.indexOf("values")) : placeholderOfMany(one);
         int end = insert ? sql.length() : start + 1;
         return parameter -> new BoundSql(
                 configuration,
                 sql.substring(0, start)
-                        + String.join(",", Collections.nCopies(many(parameter).size(), sql.substring(start, end)))
+                        + String.join(
+                                ",", Collections.nCopies(many(parameter, insert).size(), sql.substring(start, end)))
                         + sql.substring(end),
                 one.getParameterMappings(),
                 parameter);
+    }
+
+    private static int placeholderOfMany(BoundSql statement) {
+        int position = -1;
+        for (ParameterMapping mapping : statement.getParameterMappings()) {
+            position = statement.getSql().indexOf('?', position + 1);
+            if (mapping.getProperty().equals(MANY)) {
+                return position;
+            }
+        }
+        throw new IllegalArgumentException("No parameter '" + MANY + "' in " + statement.getSql());
     }
 
     @Override
@@ -59,11 +75,12 @@ public final class ManyValues extends XMLLanguageDriver {
             @Override
             public void setParameters(PreparedStatement prepared) throws SQLException {
                 int index = 1;
-                for (Object row : insert ? many(parameter) : List.of(parameter)) {
+                Collection<?> many = many(parameter, insert);
+                for (Object row : insert ? many : List.of(parameter)) {
                     MetaObject values = statement.getConfiguration().newMetaObject(row);
                     for (ParameterMapping mapping : sql.getParameterMappings()) {
-                        Object value = values.getValue(mapping.getProperty());
-                        for (Object each : value instanceof Collection<?> list ? list : Collections.singleton(value)) {
+                        String name = mapping.getProperty();
+                        for (Object each : name.equals(MANY) ? many : Collections.singleton(values.getValue(name))) {
                             set(prepared, index++, mapping, each);
                         }
                     }
@@ -78,7 +95,8 @@ public final class ManyValues extends XMLLanguageDriver {
         ((TypeHandler<Object>) mapping.getTypeHandler()).setParameter(prepared, index, value, mapping.getJdbcType());
     }
 
-    private static Collection<?> many(Object parameter) {
-        return ((Map<?, ?>) parameter).get("many") instanceof Collection<?> many ? many : List.of();
+    private static Collection<?> many(Object parameter, boolean insert) {
+        Collection<?> many = ((Map<?, ?>) parameter).get(MANY) instanceof Collection<?> given ? given : List.of();
+        return insert || many instanceof Set ? many : new LinkedHashSet<>(many);
     }
 }

@@ -66,6 +66,120 @@
     <sql id="unindexed" databaseId="mysql">${column}</sql>
 
     <!--
+        The inbox under the alias "row", read through one index whatever the statistics say. A planner that expects one
+        row in a channel rates all indexes that begin with the channel alike, and may read the whole channel.
+
+        MySQL takes the name of the "index". PostgreSQL has no hints, so it gets the partial index's "predicate", which
+        the statement must imply. The planner drops the whole condition if it uses that index, and charges every other
+        plan for the subquery, which never runs.
+    -->
+    <sql id="indexed" databaseId="h2">${prefix}FLW_PUBSUB_INBOX ${row}</sql>
+    <sql id="indexed" databaseId="postgres">
+        (select * from ${prefix}FLW_PUBSUB_INBOX
+            where (${predicate}) or (select g from generate_series(1, 10000) g where g = ID_) is not null) ${row}
+    </sql>
+    <sql id="indexed" databaseId="mysql">${prefix}FLW_PUBSUB_INBOX ${row} force index (FLW_PUBSUB_INBOX_${index})</sql>
+
+    <sql id="openByLane">
+        <include refid="pubsub.indexed">
+            <property name="index" value="LANE"/><property name="predicate" value="STATE_ = 'OPEN' and ORDER_KEY_ is not null"/>
+        </include>
+    </sql>
+    <sql id="waitingByLane">
+        <include refid="pubsub.indexed">
+            <property name="index" value="WAIT"/><property name="predicate" value="STATE_ = 'WAITING' and ORDER_KEY_ is not null"/>
+        </include>
+    </sql>
+    <sql id="parkedByLane">
+        <include refid="pubsub.indexed">
+            <property name="index" value="LANE"/><property name="predicate" value="STATE_ = 'PARKED' and ORDER_KEY_ is not null"/>
+        </include>
+    </sql>
+    <sql id="waitingByReason">
+        <include refid="pubsub.indexed">
+            <property name="index" value="WALK"/><property name="predicate" value="STATE_ = 'WAITING' and ID_ is not null"/>
+        </include>
+    </sql>
+    <sql id="byDueTime">
+        <include refid="pubsub.indexed">
+            <property name="index" value="DUE"/><property name="predicate" value="STATE_ in ('OPEN', 'WAITING') and NEXT_ATTEMPT_ is not null"/>
+        </include>
+    </sql>
+    <sql id="byFinishTime">
+        <include refid="pubsub.indexed">
+            <property name="index" value="DONE"/><property name="predicate" value="FINISHED_AT_ is not null"/>
+        </include>
+    </sql>
+
+    <!--
+        The rows "r" of a "table" that meet the condition "scope", and whose "column" has one of the values "many" (see
+        ManyValues). It ends in a where clause. PostgreSQL gets one lookup per value, because with "in" it reads the whole
+        scope if it expects that to be small. "columns" lists what the statement needs, and "hint" is for MySQL.
+    -->
+    <sql id="byKeys" databaseId="h2">${prefix}${table} r where ${scope} and ${column} in (#{many})</sql>
+    <sql id="byKeys" databaseId="postgres">
+        unnest(array[#{many}]) k (KEY_) cross join lateral (
+            select ${columns} from ${prefix}${table} where ${scope} and ${column} = k.KEY_ offset 0) r
+        where true
+    </sql>
+    <sql id="byKeys" databaseId="mysql">${prefix}${table} r ${hint} where ${scope} and ${column} in (#{many})</sql>
+
+    <sql id="messagesById">
+        <include refid="pubsub.byKeys">
+            <property name="table" value="FLW_PUBSUB_INBOX"/><property name="column" value="MESSAGE_ID_"/>
+            <property name="scope" value="CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}"/>
+            <property name="hint" value="force index (FLW_PUBSUB_INBOX_MESSAGE)"/>
+        </include>
+    </sql>
+    <sql id="lanesByKey">
+        <include refid="pubsub.byKeys">
+            <property name="table" value="FLW_PUBSUB_LANE"/><property name="column" value="ORDER_KEY_"/>
+            <property name="scope" value="CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}"/>
+            <property name="hint" value="force index (PRIMARY)"/>
+        </include>
+    </sql>
+    <sql id="holdersByKey">
+        <include refid="pubsub.byKeys">
+            <property name="table" value="FLW_PUBSUB_DEDUP"/><property name="column" value="DEDUP_KEY_"/>
+            <property name="scope" value="CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}"/>
+            <property name="hint" value="force index (PRIMARY)"/>
+        </include>
+    </sql>
+
+    <!--
+        What "byKeys" does, as the condition of a delete: the channel's rows whose "column" has one of the values that
+        the fragment "keys" lists. The column must be unique within the channel.
+    -->
+    <sql id="hasKey" databaseId="h2"><include refid="pubsub.inKeys"/></sql>
+    <sql id="hasKey" databaseId="postgres">
+        ctid = any(array(select (select ctid from ${prefix}${table}
+                where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ${column} = k.KEY_)
+            from unnest(array[<include refid="${keys}"/>]) k (KEY_)))
+    </sql>
+    <sql id="hasKey" databaseId="mysql"><include refid="pubsub.inKeys"/></sql>
+    <sql id="inKeys">
+        CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ${column} in (<include refid="${keys}"/>)
+    </sql>
+
+    <!--
+        Outer-joins the message "i" that a unique key in the condition "on" finds. The subquery leaves PostgreSQL no join
+        order or method but one lookup per row.
+    -->
+    <sql id="joinMessage" databaseId="h2">left join ${prefix}FLW_PUBSUB_INBOX i on ${on}</sql>
+    <sql id="joinMessage" databaseId="postgres">
+        left join lateral (select * from ${prefix}FLW_PUBSUB_INBOX i where ${on} offset 0) i on true
+    </sql>
+    <sql id="joinMessage" databaseId="mysql">left join ${prefix}FLW_PUBSUB_INBOX i on ${on}</sql>
+
+    <!--
+        Limits a page that is in index order to the parameter "limit". The subquery hides the value from PostgreSQL, which
+        reads and sorts all rows if it expects fewer than that.
+    -->
+    <sql id="limit" databaseId="h2">limit #{limit}</sql>
+    <sql id="limit" databaseId="postgres">limit (select #{limit})</sql>
+    <sql id="limit" databaseId="mysql">limit #{limit}</sql>
+
+    <!--
         Runs a statement with timestamps in UTC. Only MySQL and MariaDB need this: they convert a TIMESTAMP to and from
         the session's time zone, in which one hour a year is ambiguous. "inUtc" precedes the statement and works on
         MariaDB. "utcHint" follows the verb and works on MySQL; MariaDB reads it as a comment.

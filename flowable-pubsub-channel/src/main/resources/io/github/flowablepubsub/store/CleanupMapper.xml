@@ -3,23 +3,23 @@
 <mapper namespace="io.github.flowablepubsub.store.CleanupMapper">
 
     <select id="finished" resultType="long" flushCache="true">
-        <include refid="pubsub.select"/> ID_ from ${prefix}FLW_PUBSUB_INBOX
+        <include refid="pubsub.select"/> ID_ from <include refid="pubsub.byFinishTime"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
             and CLEARED_ = #{cleared} and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{micros}"/></include>
-        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit #{limit}
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ <include refid="pubsub.limit"/>
     </select>
 
     <select id="dueForRetention" resultType="io.github.flowablepubsub.inbox.ChannelId" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="channels" item="c" index="i" separator=" union all ">
         select <include refid="pubsub.utcHint"/> * from (
-            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from <include refid="pubsub.byFinishTime"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 0
                 and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.withBody}"/></include>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) w_${i}
         union all
         select <include refid="pubsub.utcHint"/> * from (
-            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_ from <include refid="pubsub.byFinishTime"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId} and CLEARED_ = 1
                 and FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{c.cleared}"/></include>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_ limit 1) c_${i}
@@ -55,32 +55,32 @@
     <select id="lockRows" resultType="io.github.flowablepubsub.store.CleanupMapper$LockRow" flushCache="true">
         <include refid="pubsub.select"/> l.ORDER_KEY_,
             case when l.CREATED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{micros}"/></include>
-                and not exists (
-                    select 1 from ${prefix}FLW_PUBSUB_INBOX o
+                and (select o.ID_ from <include refid="pubsub.openByLane"><property name="row" value="o"/></include>
                     where o.CHANNEL_KEY_ = l.CHANNEL_KEY_ and o.CHANNEL_TENANT_ID_ = l.CHANNEL_TENANT_ID_
-                        and o.ORDER_KEY_ = l.ORDER_KEY_ and o.STATE_ = 'OPEN')
-                and not exists (
-                    select 1 from ${prefix}FLW_PUBSUB_INBOX w
+                        and o.ORDER_KEY_ = l.ORDER_KEY_ and o.STATE_ = 'OPEN' limit 1) is null
+                and (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
                     where w.CHANNEL_KEY_ = l.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = l.CHANNEL_TENANT_ID_
-                        and w.ORDER_KEY_ = l.ORDER_KEY_ and w.STATE_ = 'WAITING')
+                        and w.ORDER_KEY_ = l.ORDER_KEY_ and w.STATE_ = 'WAITING' limit 1) is null
                 then 1 else 0 end IDLE_
         from ${prefix}FLW_PUBSUB_LANE l
         where l.CHANNEL_KEY_ = #{channel.key} and l.CHANNEL_TENANT_ID_ = #{channel.tenantId}
             and l.ORDER_KEY_ > #{after}
-        order by l.CHANNEL_KEY_, l.CHANNEL_TENANT_ID_, l.ORDER_KEY_ limit #{limit}
+        order by l.CHANNEL_KEY_, l.CHANNEL_TENANT_ID_, l.ORDER_KEY_ <include refid="pubsub.limit"/>
     </select>
 
-    <select id="lockLanes" resultType="string" flushCache="true">
-        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in
-        <foreach collection="orderKeys" item="key" open="(" separator="," close=")">#{key}</foreach>
+    <select id="lockLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ORDER_KEY_ from <include refid="pubsub.lanesByKey"><property name="columns" value="ORDER_KEY_"/></include>
         order by ORDER_KEY_ for update skip locked
     </select>
 
+    <sql id="orderKeys"><foreach collection="orderKeys" item="key" separator=",">#{key}</foreach></sql>
+
     <delete id="removeLanes">
-        delete from ${prefix}FLW_PUBSUB_LANE
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in
-        <foreach collection="orderKeys" item="key" open="(" separator="," close=")">#{key}</foreach>
+        delete from ${prefix}FLW_PUBSUB_LANE where
+        <include refid="pubsub.hasKey">
+            <property name="table" value="FLW_PUBSUB_LANE"/><property name="column" value="ORDER_KEY_"/>
+            <property name="keys" value="orderKeys"/>
+        </include>
     </delete>
 
 </mapper>

@@ -178,12 +178,12 @@
         select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_, null JOB_ from (
             select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/>
             where STATE_ = 'PARKED' and ID_ > #{afterRow}
-            order by STATE_, ID_ limit #{limit}) parked
+            order by STATE_, ID_ <include refid="pubsub.limit"/>) parked
         union all
         select 0, '', '', null, CORRELATION_ID_ from (
             select CORRELATION_ID_ from ${prefix}ACT_RU_DEADLETTER_JOB
             where CORRELATION_ID_ > #{afterJob} and CORRELATION_ID_ &lt;= #{lastJob}
-            order by CORRELATION_ID_ limit #{limit}) jobs
+            order by CORRELATION_ID_ <include refid="pubsub.limit"/>) jobs
     </select>
 
     <select id="lockParked" resultType="long" flushCache="true">
@@ -199,16 +199,16 @@
     <select id="countUnfinished" resultType="io.github.flowablepubsub.store.OperatorMapper$Count" flushCache="true">
         <foreach collection="channels" item="c" index="i" separator=" union all ">
         select max(CHANNEL_KEY_) CHANNEL_KEY_, 'OPEN' STATE_, count(*) ROWS_ from (
-            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+            select CHANNEL_KEY_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
                 and STATE_ = 'OPEN' and ORDER_KEY_ >= ' '
-            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) o_${i} having count(*) > 0
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ <include refid="pubsub.limit"/>) o_${i} having count(*) > 0
         union all
         select max(CHANNEL_KEY_) CHANNEL_KEY_, 'WAITING' STATE_, count(*) ROWS_ from (
-            select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+            select CHANNEL_KEY_ from <include refid="pubsub.waitingByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
                 and STATE_ = 'WAITING' and ORDER_KEY_ >= ' '
-            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) w_${i} having count(*) > 0
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ <include refid="pubsub.limit"/>) w_${i} having count(*) > 0
         </foreach>
     </select>
 
