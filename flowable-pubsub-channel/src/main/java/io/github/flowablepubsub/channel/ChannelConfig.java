@@ -33,11 +33,12 @@ public record ChannelConfig(
                         text = SUBSCRIPTION)
                 @Nullable
                 String subscription,
-        @Property(value = "A list of several subscriptions, in place of one.", text = SUBSCRIPTION)
+        @Property(value = "A list of Pub/Sub subscriptions, in place of the option subscription.", text = SUBSCRIPTION)
                 List<String> subscriptions,
         @Property("Where the app's own connection to Pub/Sub is not the right one.") @Nullable
                 ConnectionSettings connection,
-        @Property("Pub/Sub attribute that names the event; comes before channelEventKeyDetection.") @Nullable
+        @Property("Pub/Sub attribute that names the event; it takes precedence over channelEventKeyDetection.")
+                @Nullable
                 String eventKeyAttribute,
         @Property("How the event key is found in the body.") @Nullable KeyDetection channelEventKeyDetection,
         @Property("How the tenant is found.") @Nullable TenantDetection channelEventTenantIdDetection,
@@ -56,7 +57,8 @@ public record ChannelConfig(
         @Property("Payload field that takes the publish time, as text or as long.") @Nullable
                 String publishTimeOutputName,
         @Property("Payload field that takes the ordering key.") @Nullable String orderingKeyOutputName,
-        @Property("Payload field that takes the delivery attempt; Pub/Sub counts with a dead-letter topic.") @Nullable
+        @Property("Payload field that takes the delivery attempt, which Pub/Sub counts only with a dead-letter topic.")
+                @Nullable
                 String deliveryAttemptOutputName,
         @Property("Delivers plain BPMN messages instead of events.") @Nullable BpmnMessageTarget correlation,
         @Property("What happens to a message.") ChannelPolicy policy,
@@ -82,9 +84,10 @@ public record ChannelConfig(
     /** Flowable's {@code channelEventKeyDetection} section: how the event key is found. */
     public record KeyDetection(
             @Property("The same event for all messages.") @Nullable String fixedValue,
-            @Property("Field of the JSON body.") @Nullable String jsonField,
-            @Property(value = "JSON pointer.", text = JSON_POINTER) @Nullable String jsonPointerExpression,
-            @Property(value = "XPath expression.", text = XPATH) @Nullable String xmlXPathExpression,
+            @Property("Field of the JSON body that has the event key.") @Nullable String jsonField,
+            @Property(value = "JSON pointer to the event key.", text = JSON_POINTER) @Nullable
+                    String jsonPointerExpression,
+            @Property(value = "XPath of the event key.", text = XPATH) @Nullable String xmlXPathExpression,
             @Property("Bean that finds the event key.") @Nullable String delegateExpression) {
 
         /** Returns where the event key is in a body of this format; null if it is not read from the body. */
@@ -100,14 +103,15 @@ public record ChannelConfig(
     /** Flowable's {@code channelEventTenantIdDetection} section: how the tenant is found. */
     public record TenantDetection(
             @Property("The same tenant for all messages.") @Nullable String fixedValue,
-            @Property(value = "JSON pointer.", text = JSON_POINTER) @Nullable String jsonPointerExpression,
-            @Property(value = "XPath expression.", text = XPATH) @Nullable String xPathExpression,
+            @Property(value = "JSON pointer to the tenant.", text = JSON_POINTER) @Nullable
+                    String jsonPointerExpression,
+            @Property(value = "XPath of the tenant.", text = XPATH) @Nullable String xPathExpression,
             @Property("Bean that finds the tenant.") @Nullable String delegateExpression) {}
 
     /** The plain BPMN message that a channel delivers in place of events, and the processes that may receive it. */
     public record BpmnMessageTarget(
             @Property(value = "Name of the BPMN message.", required = true) String messageName,
-            @Property(value = "Key of the process definition whose receivers count.", required = true)
+            @Property(value = "Key of the process definition whose instances may receive the message.", required = true)
                     String processDefinitionKey,
             @Property(
                             value = "Process variable that is compared with the event's correlation parameter.",
@@ -133,14 +137,15 @@ public record ChannelConfig(
      * @param limits limits for reading a body
      */
     public record ConsumerSettings(
-            @Property(value = "Streams of each subscription on each node.", min = "1", max = "32")
+            @Property(value = "Streams of each Pub/Sub subscription on each node.", min = "1", max = "32")
                     int parallelPullCount,
             @Property(
-                            value = "Outstanding messages of a subscription on each node, shared by its streams.",
+                            value =
+                                    "Outstanding messages of a Pub/Sub subscription on each node, shared by its streams.",
                             min = "1",
                             max = "2147483647")
                     long maxOutstandingMessages,
-            @Property("Outstanding bytes of a subscription on each node, within its part of max-message-memory.")
+            @Property("Outstanding bytes of a Pub/Sub subscription per node, within its part of max-message-memory.")
                     ByteSize maxOutstandingBytes,
             @Property(value = "How long the client extends a message's ack deadline.", min = "PT0S", max = "P31D")
                     Duration maxAckExtension,

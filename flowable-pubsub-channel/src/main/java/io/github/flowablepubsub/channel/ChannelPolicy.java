@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The {@code policy} section of a channel file: how messages are acked, ordered, buffered, retried and parked. */
 @Internal
 public record ChannelPolicy(
-        @Property("When a message is acked: when its row is committed, or its delivery.") Ack ack,
+        @Property("When a message is acked: after it is stored, or after it is delivered.") Ack ack,
         @Property("How many receivers a message may have; more are ambiguous, and it is parked.")
                 Cardinality cardinality,
         @Property(
@@ -27,7 +27,7 @@ public record ChannelPolicy(
         @Property("What is kept of finished messages.") RetentionPolicy retention,
         @Property("By event key: cardinality, buffer, retry, parking and expectWithin in place of the channel's.")
                 Map<String, ChannelPolicy> events,
-        @Property("Wait for a message after which an instance is overdue; unset or zero: never.") @Nullable
+        @Property("How long an instance may wait before it is overdue; unset or zero: never.") @Nullable
                 Duration expectWithin) {
 
     /** Creates a policy without {@code expectWithin}. */
@@ -82,12 +82,13 @@ public record ChannelPolicy(
     /** The {@code policy.deduplication} section: how a duplicate message is recognised. */
     public record DeduplicationPolicy(
             @Property(
-                            value = "Value that identifies a repeated message, besides its message id.",
+                            value = "Value that identifies a duplicate, besides its message id.",
                             words = {"none", "correlationKey", "attribute:NAME", "payload:NAME"})
                     String key,
             @Property(value = "How long rows of finished messages are kept to recognise duplicates.", min = "PT10M")
                     Duration window,
-            @Property("What becomes of a message with a known key and another body.") OnConflict onConflict) {
+            @Property("What becomes of a message with a known deduplication key and other content.")
+                    OnConflict onConflict) {
 
         /** Creates a deduplication policy that parks conflicts. */
         public DeduplicationPolicy(String key, Duration window) {
@@ -105,10 +106,10 @@ public record ChannelPolicy(
         IGNORE
     }
 
-    /** How long a message may wait for its subscription. */
+    /** How long a message may wait for a receiver. */
     public record BufferPolicy(
-            @Property("How long a message may wait for its subscription; zero: not at all.") Duration timeToLive,
-            @Property("Pub/Sub attribute in which a message may have a time to live of its own.") @Nullable
+            @Property("How long a message may wait for a receiver; zero: not at all.") Duration timeToLive,
+            @Property("Pub/Sub attribute by which a message can set its own time to live.") @Nullable
                     String timeToLiveAttribute,
             @Property("Waiting time after which a message raises one alert; zero: no alert.") Duration alarmAfter) {
 
@@ -148,10 +149,10 @@ public record ChannelPolicy(
     public record ParkingPolicy(
             @Property("What becomes of a message whose time to live ends without a receiver.") OnNoMatch onNoMatch,
             @Property("Whether parked messages are dead-letter jobs of the engine, too.") boolean deadLetterJob,
-            @Property("Whether messages arrive parked, as is right for those of a dead-letter topic.")
+            @Property("Whether messages are parked on arrival; for a channel that reads a dead-letter topic.")
                     boolean onArrival,
             @Property("Replaces onNoMatch for messages whose event has no definition.") OnNoMatch onUnknownEvent,
-            @Property("Whether later messages of a key pass a parked one; not per event.")
+            @Property("Whether later messages of a key pass a parked one; not settable per event.")
                     LaterMessages laterMessages) {
 
         /** Defaults {@code onUnknownEvent} to the value of {@code onNoMatch}. */

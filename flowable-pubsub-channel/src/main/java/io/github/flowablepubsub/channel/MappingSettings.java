@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record MappingSettings(
         @Property("JSON pointer or XPath under which fields are looked up by name.") @Nullable String root,
         @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,
-        @Property("Fields of type json that are always an array, for none, one or many values.") List<String> lists,
+        @Property("Fields of type json that always get an array, even for one value or none.") List<String> lists,
         @Property("By event key: root, fields and further lists for that event.") Map<String, MappingSettings> events) {
 
     /** Copies the collections; null becomes an empty one. */

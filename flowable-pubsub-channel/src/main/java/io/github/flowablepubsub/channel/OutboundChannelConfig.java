@@ -30,7 +30,7 @@ public record OutboundChannelConfig(
         @Property("Where the app's own connection to Pub/Sub is not the right one.") @Nullable
                 ConnectionSettings connection,
         @Property("Messages with the same ordering key arrive in order.") @Nullable OrderingKey orderingKey,
-        @Property("Pub/Sub attribute that names the event, for the receiver.") @Nullable String eventKeyAttribute,
+        @Property("Pub/Sub attribute that is set to the event key.") @Nullable String eventKeyAttribute,
         @Property(
                         value = "Format of the body.",
                         words = {"json", "xml", "expression"})

@@ -15,7 +15,8 @@ public record SchemaSettings(
         @Property("The .avsc file or descriptor set: a class path resource, or file:PATH.") @Nullable String resource,
         @Property("Generated Avro or Protobuf class, in place of resource.") @Nullable String className,
         @Property("Full name of the Protobuf message, if the descriptor set has several.") @Nullable String messageType,
-        @Property("Revision ID of this schema; * matches any. Protobuf parks revisions that match none.") @Nullable
+        @Property("Revision ID of this schema; * matches any. If set, unlisted Protobuf revisions are parked.")
+                @Nullable
                 String revisionId,
         @Property("By revision ID: the resource of another revision.") Map<String, String> revisions,
         @Property(

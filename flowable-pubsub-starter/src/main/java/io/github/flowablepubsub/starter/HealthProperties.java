@@ -10,12 +10,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param consumerStatus health status while a channel can't receive messages; UP for an app whose readiness must
  *     not depend on Pub/Sub
- * @param parkedAbove more parked messages than this are a warning; -1 for never
- * @param parkedStatus health status with that warning: UP, DOWN, OUT_OF_SERVICE or one of the app's own
- * @param oldestOpen a message that is overdue for longer is a warning; 0 for never
- * @param oldestOpenStatus health status with that warning about an overdue message
- * @param oldestWaiting a message that waits for longer is a warning; 0 for never
- * @param oldestWaitingStatus health status with that warning about a waiting message
+ * @param parkedAbove number of parked messages above which health shows a warning; -1 for never
+ * @param parkedStatus health status while that warning about parked messages is shown: UP, DOWN, OUT_OF_SERVICE or a
+ *     status that the app defines
+ * @param oldestOpen how long an open message may be due before health shows a warning; 0 for never
+ * @param oldestOpenStatus health status while that warning about an open message is shown
+ * @param oldestWaiting how long a message may wait for a receiver before health shows a warning; 0 for never
+ * @param oldestWaitingStatus health status while that warning about a waiting message is shown
  */
 public record HealthProperties(
         @DefaultValue("DOWN") String consumerStatus,

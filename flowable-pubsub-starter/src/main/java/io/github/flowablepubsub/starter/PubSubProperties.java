@@ -17,14 +17,15 @@ import org.springframework.util.unit.DataSize;
  * The application properties {@code flowable.pubsub.*}. An unknown property under that prefix stops the application's
  * startup.
  *
- * @param enabled false switches the plugin off: the channel type "pubsub" is known, and nothing is consumed
+ * @param enabled whether the plugin runs. If false, channels of type "pubsub" can be deployed, but nothing is consumed
  *     or delivered
- * @param projectId project of subscriptions that are given by their short name; else that of spring.cloud.gcp.project-id,
- *     then of the environment variable GOOGLE_CLOUD_PROJECT
- * @param emulatorHost host:port of an emulator, reached without credentials; else that of
- *     spring.cloud.gcp.pubsub.emulator-host, then of the environment variable PUBSUB_EMULATOR_HOST; "false" for none
+ * @param projectId project of the Pub/Sub subscriptions and topics that channels name by a short name. Defaults to
+ *     spring.cloud.gcp.project-id, then to the environment variable GOOGLE_CLOUD_PROJECT
+ * @param emulatorHost host:port of an emulator, which is reached without credentials; "false" for none. Defaults to
+ *     spring.cloud.gcp.pubsub.emulator-host, then to the environment variable PUBSUB_EMULATOR_HOST
  * @param endpoint host:port of a regional or private endpoint of Pub/Sub; a channel can name another one
- * @param stopTimeout how long each of four steps of a stop may take: storing, Pub/Sub, delivering, and sending
+ * @param stopTimeout timeout for each of the four steps of a shutdown: finishing the storing of messages, closing the
+ *     Pub/Sub clients, finishing deliveries, and finishing sends
  * @param subscriber storing on this node
  * @param relay relaying on this node
  * @param retention clearing and removing finished rows on this node
@@ -168,11 +169,12 @@ public record PubSubProperties(
     /**
      * The properties {@code flowable.pubsub.subscriber.*}: how this node receives and stores messages.
      *
-     * @param enabled whether this node consumes subscriptions; false for a node that only relays
-     * @param databasePatience how long received messages are retried while the database fails, before consuming pauses.
-     *     They are then nacked if the database takes no write at all, and otherwise held
-     * @param maxSilence time after which a stream without messages is renewed, as it may be dead without saying
-     *     so; 0 for never
+     * @param enabled whether this node pulls from Pub/Sub subscriptions; false for a node that only delivers stored
+     *     messages
+     * @param databasePatience how long the node retries received messages while the database fails, before it stops
+     *     pulling. It then nacks them if the database accepts no write at all, and otherwise holds them
+     * @param maxSilence time after which a stream without messages is replaced, in case it has died unnoticed; 0 for
+     *     never
      */
     public record Subscriber(
             @DefaultValue("true") boolean enabled,
@@ -182,7 +184,7 @@ public record PubSubProperties(
     /**
      * The properties {@code flowable.pubsub.relay.*}: how this node delivers stored messages.
      *
-     * @param enabled whether this node correlates messages; false for a node that only stores
+     * @param enabled whether this node delivers stored messages; false for a node that only stores them
      * @param threads messages delivered at the same time, each with a database connection; 1 to 256. If it is not set, the relay
      *     grows from the default to two thirds of the connection pool while process steps block
      * @param sweepInterval polling interval for the inbox table when this node is idle; 100 ms to 1 h
@@ -209,8 +211,8 @@ public record PubSubProperties(
     /**
      * The properties {@code flowable.pubsub.retention.*}: how this node clears and removes finished messages.
      *
-     * @param enabled whether this node clears and removes finished rows; some node has to
-     * @param interval pause between two rounds; 1 s to 1 day
+     * @param enabled whether this node clears and removes finished rows; at least one node must do so
+     * @param interval time between two runs of the retention; 1 s to 1 day
      * @param audit how long entries of the audit trail are kept; 1 to 18000 days
      */
     public record Retention(
@@ -233,12 +235,12 @@ public record PubSubProperties(
      * whom.
      *
      * @param showPayload whether the console, the endpoint and dead-letter jobs show bodies, and errors that may quote them
-     * @param requireLogin whether the endpoint pubsubinbox and its page refuse who is not logged in; if not, whoever changes a
-     *     message gives a name
-     * @param consoleUrl address of the console as operators reach it, https://HOST/actuator/pubsubinbox/console; health and
-     *     dead-letter jobs lead to it
-     * @param trailingSlash whether Flowable's process REST API, where the app has it, answers paths with a trailing slash,
-     *     too; Flowable's Admin UI 6.8 can't list jobs without
+     * @param requireLogin whether the endpoint pubsubinbox and the console refuse users who are not logged in. If
+     *     false, a request that changes a message must name its actor
+     * @param consoleUrl address of the console as operators reach it, such as
+     *     https://HOST/actuator/pubsubinbox/console. Health and dead-letter jobs link to it
+     * @param trailingSlash whether Flowable's process REST API, if the app has it, also answers paths with a trailing
+     *     slash. Flowable's Admin UI 6.8 needs that to list jobs
      * @param readRoles roles that may read the console and the endpoint; unset: every authenticated user
      * @param writeRoles roles that may also make changes; required for edit, pause and resume
      */
@@ -264,8 +266,9 @@ public record PubSubProperties(
      * The properties {@code flowable.pubsub.embedded.*}: local mode, with an in-memory Pub/Sub server.
      *
      * @param enabled starts an in-memory Pub/Sub server on loopback and uses it for all channels; needs flowable-pubsub-test
-     * @param port its gRPC port; 0 for a free one
-     * @param httpPort its port for publishing with curl; if not set 8685, or a free one if that is taken
+     * @param port port of the in-memory server for gRPC; 0 for a free one
+     * @param httpPort port of the in-memory server for publishing with curl. Defaults to 8685, or to a free port if
+     *     that is taken
      */
     public record Embedded(
             @DefaultValue("false") boolean enabled, @DefaultValue("0") int port, @Nullable Integer httpPort) {}
@@ -274,14 +277,16 @@ public record PubSubProperties(
      * The properties {@code flowable.pubsub.auto-create.*}: the creation of topics and subscriptions in an emulator.
      *
      * @param enabled whether missing topics and subscriptions of channels are created in the emulator; always in local mode
-     * @param topics topic of each created subscription; by default its name without -sub or -subscription
+     * @param topics topic of each created Pub/Sub subscription; by default the name of the subscription without -sub or
+     *     -subscription
      */
     public record AutoCreate(@DefaultValue("false") boolean enabled, @DefaultValue Map<String, String> topics) {}
 
     /**
      * The properties {@code flowable.pubsub.model-check.*}: the check that channels, events and models fit together.
      *
-     * @param mode warn reports findings, fail also stops the start, off checks nothing
+     * @param mode what the model check does: "warn" reports findings, "fail" also stops the start on an error, and
+     *     "off" checks nothing
      * @param ignore intended findings, each as CODE:element or CODE:definitionKey/element
      */
     public record ModelCheck(@DefaultValue("warn") ModelCheckMode mode, @DefaultValue List<String> ignore) {}
