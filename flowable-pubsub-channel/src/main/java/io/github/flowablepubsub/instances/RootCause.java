@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.support.Texts;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 record RootCause(@Nullable String exception, @Nullable String message) {
 
-    private static final String CAUSED_BY = "Caused by: ";
+    private static final String CAUSED_BY = "\nCaused by: ";
     private static final Pattern HEADER = Pattern.compile("([\\w.$]+)(?:: (.*))?", Pattern.DOTALL);
+
+    /** Matches the start of a line that follows an exception's message. Those of suppressed ones are indented further. */
+    private static final Pattern FRAME = Pattern.compile("\\t+(?:at |\\.\\.\\. |Suppressed: )");
+
     private static final int MAX_MESSAGE = 1000;
     private static final int TRACES_PER_QUERY = 200;
 
@@ -39,36 +42,48 @@ record RootCause(@Nullable String exception, @Nullable String message) {
         return causes;
     }
 
+    /** Reads from the end, so that the frames of the wrappers, which are most of the text, are not scanned. */
     static RootCause parse(String stackTrace) {
-        RootCause cause = new RootCause(null, null);
-        for (String header : headers(stackTrace)) {
-            Matcher parts = HEADER.matcher(header.stripTrailing());
+        String exception = null;
+        int cause = stackTrace.length();
+        while (cause > 0) {
+            cause = causeBefore(stackTrace, cause);
+            int start = cause < 0 ? 0 : cause + CAUSED_BY.length();
+            String header = stackTrace.substring(start, firstFrame(stackTrace, start));
+            Matcher parts = HEADER.matcher(header.replace("\r\n", "\n").stripTrailing());
             if (parts.matches()) {
-                String message = parts.group(2);
-                cause = new RootCause(
-                        parts.group(1), message == null ? cause.message() : Texts.storable(message, MAX_MESSAGE));
+                exception = exception == null ? parts.group(1) : exception;
+                if (parts.group(2) != null) {
+                    return new RootCause(exception, Texts.storable(parts.group(2), MAX_MESSAGE));
+                }
             }
+        }
+        return new RootCause(exception, null);
+    }
+
+    /**
+     * Returns the index of the last cause before {@code end}; -1 if there is none. A cause follows a frame, so that a
+     * line of a message is not taken for one.
+     */
+    private static int causeBefore(String stackTrace, int end) {
+        Matcher frame = FRAME.matcher(stackTrace);
+        int cause = stackTrace.lastIndexOf(CAUSED_BY, end - 1);
+        while (cause >= 0
+                && !frame.region(stackTrace.lastIndexOf('\n', cause - 1) + 1, cause)
+                        .lookingAt()) {
+            cause = stackTrace.lastIndexOf(CAUSED_BY, cause - 1);
         }
         return cause;
     }
 
-    /**
-     * Returns the text before the frames of each exception, outermost first. A cause follows a frame, so that a line of
-     * a message is not taken for one.
-     */
-    private static List<String> headers(String stackTrace) {
-        List<StringBuilder> headers = new ArrayList<>(List.of(new StringBuilder()));
-        boolean inFrames = false;
-        for (String line : stackTrace.lines().toList()) {
-            if (line.startsWith("\tat ") || line.startsWith("\t... ")) {
-                inFrames = true;
-            } else if (!inFrames) {
-                headers.get(headers.size() - 1).append(line).append('\n');
-            } else if (line.startsWith(CAUSED_BY)) {
-                headers.add(new StringBuilder(line.substring(CAUSED_BY.length())).append('\n'));
-                inFrames = false;
+    /** Returns the index of the line break before the next frame; the text's length if no frame follows. */
+    private static int firstFrame(String stackTrace, int from) {
+        Matcher frame = FRAME.matcher(stackTrace);
+        for (int i = stackTrace.indexOf('\n', from); i >= 0; i = stackTrace.indexOf('\n', i + 1)) {
+            if (frame.region(i + 1, stackTrace.length()).lookingAt()) {
+                return i;
             }
         }
-        return headers.stream().map(StringBuilder::toString).toList();
+        return stackTrace.length();
     }
 }

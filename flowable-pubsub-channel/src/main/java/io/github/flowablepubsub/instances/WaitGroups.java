@@ -3,16 +3,19 @@ package io.github.flowablepubsub.instances;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.Cutoff;
 import io.github.flowablepubsub.store.InstanceMapper.WaitGroup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -33,27 +36,35 @@ final class WaitGroups {
     private final Map<String, Expectation> expectations = new TreeMap<>();
 
     /**
-     * Reads the groups of some instances, or of all if {@code instances} is null.
-     *
-     * @param age a further age at which {@link #count} must be exact, besides the channels' time limits
+     * Reads the groups of some instances, or of all if {@code instances} is null. Subscriptions that are too young for
+     * the filter are left out. {@link #count} is exact at the filter's age and at the channels' time limits.
      */
     WaitGroups(
             InboxSession session,
             ChannelRegistry channels,
             @Nullable Collection<String> instances,
             Instant now,
-            @Nullable Duration age) {
-        List<Instant> times = Stream.concat(limits(channels), Stream.ofNullable(age))
+            Waits.Filter filter) {
+        List<Instant> times = Stream.concat(limits(channels), Stream.ofNullable(filter.olderThan()))
                 .distinct()
                 .map(now::minus)
                 .toList();
-        partsByGroup =
-                session.instances().waitGroups(instances, times).stream().collect(Collectors.groupingBy(WaitGroup::id));
+        Instant createdBy = minimumAge(channels, filter).map(now::minus).orElse(null);
+        partsByGroup = session.instances().waitGroups(instances, createdBy, times).stream()
+                .collect(Collectors.groupingBy(WaitGroup::id));
         Map<ChannelId, Set<String>> recent = new HashMap<>();
         Function<ChannelId, Set<String>> recentEvents = channel -> recent.computeIfAbsent(
                 channel, id -> Set.copyOf(session.operators().recentEvents(id, RECENT_MESSAGES)));
         partsByGroup.forEach((id, parts) -> Expectation.find(channels.all(), WaitPoint.of(parts.get(0)), recentEvents)
                 .ifPresent(expectation -> expectations.put(id, expectation)));
+    }
+
+    private static Optional<Duration> minimumAge(ChannelRegistry channels, Waits.Filter filter) {
+        Optional<Duration> shortestLimit = filter.overdue()
+                ? limits(channels).filter(limit -> !limit.isZero()).min(Comparator.naturalOrder())
+                : Optional.empty();
+        return Stream.concat(shortestLimit.stream(), Stream.ofNullable(filter.olderThan()))
+                .max(Comparator.naturalOrder());
     }
 
     /** Returns each {@code expectWithin} of the channels and their events. */

@@ -66,7 +66,7 @@ final class WaitQuery {
         this.mapper = session.instances();
         this.instances = instances;
         this.filter = filter;
-        this.groups = new WaitGroups(session, channels, instances, now, filter.olderThan());
+        this.groups = new WaitGroups(session, channels, instances, now, filter);
     }
 
     static boolean anyLimit(ChannelRegistry channels) {
@@ -154,7 +154,7 @@ final class WaitQuery {
         return rows.stream().filter(row -> groups.has(row.group())).toList();
     }
 
-    /** Returns all groups of subscriptions that a channel can serve, whatever the filter. */
+    /** Returns all groups of subscriptions that a channel can serve, as far as they are old enough for the filter. */
     Collection<Expectation> expectations() {
         return groups.all();
     }

@@ -45,9 +45,11 @@ public interface InstanceMapper {
     /**
      * Groups the waiting subscriptions of some instances, or of all if {@code instances} is null.
      *
+     * @param createdBy leaves out later subscriptions; null for all
      * @param times split each group into parts: those created by such a time, and those created after it
      */
-    List<WaitGroup> waitGroups(@Nullable Collection<String> instances, Collection<Instant> times);
+    List<WaitGroup> waitGroups(
+            @Nullable Collection<String> instances, @Nullable Instant createdBy, Collection<Instant> times);
 
     record InstanceCount(Long instances, Long overdue) {}
 

@@ -4,9 +4,10 @@
 
     <!--
         The subscriptions "s" are read with their executions "x". A migration leaves the old definition and activity on
-        the subscription of a receive task or boundary event, so those of the execution count.
+        the subscription of a receive task or boundary event, so those of the execution count. Only an execution at an
+        activity subscribes; leaving out the others halves the join.
     -->
-    <sql id="execution">left join ${prefix}ACT_RU_EXECUTION x on x.ID_ = s.EXECUTION_ID_</sql>
+    <sql id="execution">left join ${prefix}ACT_RU_EXECUTION x on x.ID_ = s.EXECUTION_ID_ and x.ACT_ID_ is not null</sql>
 
     <sql id="waitGroup">
         concat(coalesce(x.PROC_DEF_ID_, ''), '|', coalesce(x.ACT_ID_, ''), '|', coalesce(s.ACTIVITY_ID_, ''), '|', s.EVENT_TYPE_, '|',
@@ -47,6 +48,7 @@
             coalesce(x.ACT_ID_, s.ACTIVITY_ID_) ACTIVITY_, coalesce(s.ACTIVITY_ID_, '') SUBSCRIBED_AT_,
             coalesce(s.TENANT_ID_, '') TENANT_, count(*) SUBSCRIPTIONS_, min(s.CREATED_) OLDEST_
         <include refid="subscriptions"/>
+        <if test="createdBy != null">and s.CREATED_ &lt;= #{createdBy}</if>
         group by s.EVENT_TYPE_, s.EVENT_NAME_, x.PROC_DEF_ID_, x.ACT_ID_, s.ACTIVITY_ID_, s.TENANT_ID_
             <foreach collection="times" item="v">, (s.CREATED_ &lt;= #{v})</foreach>
     </select>

@@ -21,6 +21,23 @@ class RootCauseTest {
     }
 
     @Test
+    void aCauseMayFollowASuppressedException() {
+        Exception wrapper = new RuntimeException("Wrapper", new ArithmeticException("Root"));
+        wrapper.addSuppressed(new IllegalStateException("closing"));
+
+        assertThat(of(wrapper)).isEqualTo(new RootCause("java.lang.ArithmeticException", "Root"));
+    }
+
+    @Test
+    void aStackTraceFromWindowsGivesTheSameCause() {
+        String trace = "a.Wrapper: Outer\n\tat a.B.c(B.java:1)\nCaused by: a.Root: One\n\ttwo\n\t... 1 more\n";
+
+        assertThat(RootCause.parse(trace.replace("\n", "\r\n")))
+                .isEqualTo(RootCause.parse(trace))
+                .isEqualTo(new RootCause("a.Root", "One\n\ttwo"));
+    }
+
+    @Test
     void aCauseWithoutAMessageKeepsThatOfItsWrapper() {
         assertThat(of(new RuntimeException("Wrapper", new ArithmeticException())))
                 .isEqualTo(new RootCause("java.lang.ArithmeticException", "Wrapper"));
