@@ -12,14 +12,21 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
- * The queries of each of the console's views on a large database, one after the other. The browser sends a view's
- * requests side by side, so it waits no longer than this.
+ * How long an operator waits for each of the console's views on a large database, without HTTP and rendering. A view's
+ * requests run as the browser sends them: side by side, unless one needs the answer of another.
  */
 final class ConsoleBench {
     private static final int PAGE = 50;
+
+    /** A browser opens this many connections to one host. */
+    private static final int CONNECTIONS = 6;
 
     /** PostgreSQL switches to generic plans after ten runs. */
     private static final int WARM_UP = 10;
@@ -29,11 +36,14 @@ final class ConsoleBench {
     private final PubSubInboxService inbox;
     private final Db db;
     private final Report report;
+    private final ExecutorService connections = Executors.newFixedThreadPool(CONNECTIONS);
 
     ConsoleBench(PubSubInboxService inbox, Db db, String title) {
         this.inbox = inbox;
         this.db = db;
-        this.report = new Report(title, "view", "found", "ms");
+        this.report = new Report(title, "view", "found", "first ms", "warm ms")
+                .note("first: the node's first request for this view. The overview is its first request of all.")
+                .note("warm: the median of " + RUNS + " after " + WARM_UP + " more.");
     }
 
     static Report run(Postgres server) throws Exception {
@@ -42,7 +52,7 @@ final class ConsoleBench {
         Db db = server.create();
         try (Node node = start(db)) {
             ConsoleData.fill(db, instances, rows);
-            String title = instances + " waiting instances, " + rows + " finished rows; median once warm";
+            String title = instances + " waiting instances, " + rows + " finished rows";
             return new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews();
         }
     }
@@ -58,36 +68,52 @@ final class ConsoleBench {
     }
 
     Report measureViews() throws SQLException {
-        long begin = System.nanoTime();
-        long failed = inbox.failedJobs(20).counts().total();
-        report.row("failed jobs, first request of a node", failed, (System.nanoTime() - begin) / 1_000_000);
-        measure(
-                "overview, failed jobs and suspended instances",
-                () -> inbox.failedJobs(20).counts().total()
-                        + inbox.suspended(10).count());
+        try {
+            measureOverview();
+            measureWaits();
+            measureMessages();
+            measureAuditTrail();
+            measureOrders();
+            return report;
+        } finally {
+            connections.shutdown();
+        }
+    }
+
+    private void measureOverview() {
+        measure("overview", () -> {
+            long found = sideBySide(
+                    () -> inbox.groups().groups().size(),
+                    () -> inbox.overdue(10).instanceCount(),
+                    () -> inbox.sends(10).unsent().size(),
+                    () -> inbox.failedJobs(20).counts().total(),
+                    () -> inbox.suspended(10).count(),
+                    () -> inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 10)
+                            .messages()
+                            .size());
+            inbox.lastDay();
+            return found;
+        });
         String group = inbox.failedJobs(1).groups().get(0).id();
         measure(
                 "jobs of a group",
                 () -> inbox.failedJobsOf(group, PAGE).retryable().size());
-        measure("overview, other parts", () -> {
-            inbox.groups();
-            inbox.sends(10);
-            inbox.lastDay();
-            inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 10);
-            return inbox.overdue(10).instanceCount();
-        });
-        measureWaits();
-        measureMessages();
-        String instance = ConsoleData.instanceId(db, 4711);
-        measure("order page", () -> {
-            inbox.diagram(instance);
-            inbox.search(instance);
-            return inbox.progress(instance).isPresent() ? 1 : 0;
-        });
+    }
+
+    private void measureAuditTrail() throws SQLException {
         measure("audit trail", () -> inbox.auditOperations(Long.MAX_VALUE, 100).size());
         long bulk = db.number("select min(ID_) from FLW_PUBSUB_AUDIT where DETAIL_ like 'new bulk%'");
         measure("audit trail of a bulk operation", () -> inbox.auditOf(bulk, Long.MAX_VALUE, 100)
                 .size());
+    }
+
+    private void measureOrders() throws SQLException {
+        String instance = ConsoleData.instanceId(db, 4711);
+        measure("order page", () -> {
+            inbox.search(instance);
+            inbox.diagram(instance);
+            return inbox.progress(instance).isPresent() ? 1 : 0;
+        });
         for (String text : List.of("A-4711", "a-4711", "a-", "order 4711", "m4711", instance, "unknown")) {
             measure("search " + text, () -> {
                 Timeline found = inbox.search(text);
@@ -96,7 +122,6 @@ final class ConsoleBench {
                         + found.suggestions().size();
             });
         }
-        return report;
     }
 
     private void measureWaits() {
@@ -133,34 +158,44 @@ final class ConsoleBench {
                 "delivered messages, filter without a match",
                 () -> inbox.findNewest(none, Long.MAX_VALUE, PAGE).messages().size());
         long typo = db.number("select ID_ from FLW_PUBSUB_INBOX where CORRELATION_KEY_ = '" + ConsoleData.TYPO + "'");
-        measure("message with suggestions", () -> {
-            inbox.get(typo);
-            inbox.explain(typo);
-            inbox.diagnose(typo);
-            inbox.timeline(typo);
-            return inbox.similar(typo).size();
-        });
+        measure(
+                "message with suggestions",
+                () -> sideBySide(
+                        () -> {
+                            inbox.get(typo);
+                            inbox.explain(typo);
+                            inbox.diagnose(typo);
+                            return inbox.similar(typo).size();
+                        },
+                        () -> inbox.timeline(typo).instances().size()));
     }
 
     private long messages(InboxFilter filter) {
-        inbox.findNewest(filter, Long.MAX_VALUE, PAGE);
-        return inbox.count(filter).stream().mapToLong(count -> count.messages()).sum();
+        return sideBySide(
+                () -> inbox.findNewest(filter, Long.MAX_VALUE, PAGE).messages().size(),
+                () -> inbox.count(filter).stream()
+                        .mapToLong(count -> count.messages())
+                        .sum());
+    }
+
+    /** Returns the largest of the requests' results. */
+    private long sideBySide(LongSupplier... requests) {
+        List<CompletableFuture<Long>> sent = Stream.of(requests)
+                .map(request -> CompletableFuture.supplyAsync(request::getAsLong, connections))
+                .toList();
+        return sent.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
     }
 
     private void measure(String view, LongSupplier requests) {
-        for (int i = 0; i < WARM_UP; i++) {
-            var unused = requests.getAsLong();
-        }
-        long[] nanos = new long[RUNS];
+        long[] millis = new long[1 + WARM_UP + RUNS];
         long found = 0;
-
-        for (int i = 0; i < RUNS; i++) {
+        for (int i = 0; i < millis.length; i++) {
             long begin = System.nanoTime();
             found = requests.getAsLong();
-            nanos[i] = System.nanoTime() - begin;
+            millis[i] = (System.nanoTime() - begin) / 1_000_000;
         }
-
-        Arrays.sort(nanos);
-        report.row(view, found, nanos[RUNS / 2] / 1_000_000);
+        long[] warm = Arrays.copyOfRange(millis, 1 + WARM_UP, millis.length);
+        Arrays.sort(warm);
+        report.row(view, found, millis[0], warm[RUNS / 2]);
     }
 }

@@ -16,21 +16,24 @@ final class ConsoleData {
 
     private static final String TOKEN = "md5('e' || g)::uuid::text";
 
+    private static final String ACTIVITY = "case when mod(g, 10) = 0 then 'rechnung' else 'warten' end";
+
     private static final String EXECUTIONS =
             """
-            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_, ROOT_PROC_INST_ID_)
-            select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now(), %1$s
+            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_, ROOT_PROC_INST_ID_, ACT_ID_, SUSPENSION_STATE_)
+            select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now(), %1$s,
+              case kind when 'e' then %2$s end, 1
             from ACT_RE_PROCDEF d, unnest(array['i', 'e']) kind,
             """
-                    .formatted(INSTANCE);
+                    .formatted(INSTANCE, ACTIVITY);
     private static final String SUBSCRIPTIONS =
             """
             insert into ACT_RU_EVENT_SUBSCR (ID_, REV_, EVENT_TYPE_, EXECUTION_ID_, PROC_INST_ID_, ACTIVITY_ID_, CONFIGURATION_, CREATED_, PROC_DEF_ID_, SCOPE_TYPE_)
-            select gen_random_uuid(), 1, 'auftragAbgeschlossen', %s, %s, case when mod(g, 10) = 0 then 'rechnung' else 'warten' end,
+            select gen_random_uuid(), 1, 'auftragAbgeschlossen', %s, %s, %s,
               ltrim(md5('auftragId=A-' || g || ';'), '0'), now() - random() * interval '60 days', d.ID_, 'bpmn'
             from ACT_RE_PROCDEF d,
             """
-                    .formatted(TOKEN, INSTANCE);
+                    .formatted(TOKEN, INSTANCE, ACTIVITY);
     private static final String VARIABLES =
             """
             insert into ACT_RU_VARIABLE (ID_, REV_, TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_)
