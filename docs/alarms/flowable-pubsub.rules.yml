@@ -160,7 +160,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} jobs of processes that use Pub/Sub are dead-lettered, so their instances stand still. Fix the cause that the console shows, then retry them"
+          summary: "{{ $value }} jobs of processes or cases that use Pub/Sub are dead-lettered, so their instances stand still. Fix the cause that the console shows, then retry them"
 
       - alert: FlowablePubSubChannelPaused
         expr: max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0

@@ -21,7 +21,7 @@ final class Definitions {
         definitions.forEach(id -> names.put(id, id));
         if (!definitions.isEmpty()) {
             session.progress()
-                    .definitionNames(definitions, WaitQuery.hasCases())
+                    .definitions(definitions, WaitQuery.hasCases())
                     .forEach(row -> names.put(row.id(), row.name()));
         }
         return names;

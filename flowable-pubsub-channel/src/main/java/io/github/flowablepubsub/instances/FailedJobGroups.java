@@ -1,11 +1,14 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.ProgressMapper;
+import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import io.github.flowablepubsub.store.ProgressMapper.PlacedJob;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +19,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
-import org.flowable.engine.repository.ProcessDefinition;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Counts and groups the failed jobs of the processes that use a Pub/Sub channel, within a transaction. */
+/** Counts and groups the failed jobs of the processes and cases that use a Pub/Sub channel, within a transaction. */
 final class FailedJobGroups {
 
     /** Matches the words that differ from one instance to the next, such as numbers and ids. */
@@ -36,16 +39,27 @@ final class FailedJobGroups {
 
     /** What the jobs of a group have in common. */
     private record Kind(
-            String process, String tenant, @Nullable String activity, @Nullable String exception, String cause) {
+            boolean isCase,
+            String key,
+            String tenant,
+            @Nullable String activity,
+            @Nullable String exception,
+            String cause) {
 
         String id() {
-            String parts =
-                    String.join("\n", process, tenant, String.valueOf(activity), String.valueOf(exception), cause);
+            String parts = String.join(
+                    "\n",
+                    String.valueOf(isCase),
+                    key,
+                    tenant,
+                    String.valueOf(activity),
+                    String.valueOf(exception),
+                    cause);
             return Keys.sha256(parts.getBytes(StandardCharsets.UTF_8)).substring(0, ID_LENGTH);
         }
     }
 
-    private record Member(PlacedJob row, JobPlace place, RootCause cause) {
+    private record Member(PlacedJob row, JobPlace place, DefinitionRow definition, RootCause cause) {
 
         FailedJob.State state() {
             return row.suspended() ? FailedJob.State.SUSPENDED : FailedJob.State.valueOf(row.state());
@@ -55,7 +69,7 @@ final class FailedJobGroups {
     FailedJobGroups(InboxSession session, ChannelRegistry channels) {
         this.session = session;
         this.channels = channels;
-        List<JobPlace> all = session.progress().failedJobPlaces();
+        List<JobPlace> all = session.progress().failedJobPlaces(WaitQuery.hasCases());
         if (!all.isEmpty()) {
             SendQuery sends = new SendQuery(session);
             PubSubProcesses processes = new PubSubProcesses(channels, sends);
@@ -115,39 +129,49 @@ final class FailedJobGroups {
     }
 
     private Map<Kind, List<Member>> groups(RootCauseCache cache) {
-        List<PlacedJob> jobs =
-                places.isEmpty() ? List.of() : session.progress().failedJobsAt(places.keySet(), FailedJobs.MAX_GROUPED);
-        Map<String, RootCause> causes = cache.of(session.progress(), jobs);
-        Map<String, ProcessDefinition> processes = new HashMap<>();
         Map<Kind, List<Member>> groups = new LinkedHashMap<>();
+        ProgressMapper mapper = session.progress();
+        List<PlacedJob> jobs = places.isEmpty()
+                ? List.of()
+                : mapper.failedJobsAt(places.keySet(), WaitQuery.hasCases(), FailedJobs.MAX_GROUPED);
+        Map<String, RootCause> causes = cache.of(mapper, jobs);
+        Map<String, DefinitionRow> rows = definitionsOfPlaces();
         for (PlacedJob job : jobs) {
             JobPlace place = Objects.requireNonNull(places.get(job.place()));
             RootCause cause = Objects.requireNonNull(causes.get(job.id()));
-            ProcessDefinition process =
-                    processes.computeIfAbsent(place.definition(), ProcessDefinitionUtil::getProcessDefinition);
+            DefinitionRow definition = rows.get(place.definition());
+            if (definition == null) {
+                continue; // deleted meanwhile, with its jobs
+            }
             Kind kind = new Kind(
-                    process.getKey(),
-                    Strings.nullToEmpty(process.getTenantId()),
+                    definition.isCase(),
+                    definition.key(),
+                    definition.tenant(),
                     place.activity(),
                     cause.exception(),
                     WORD_WITH_DIGIT
                             .matcher(Strings.nullToEmpty(cause.message()))
                             .replaceAll("#"));
-            groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, cause));
+            groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, definition, cause));
         }
         return groups;
     }
 
+    private Map<String, DefinitionRow> definitionsOfPlaces() {
+        Set<String> ids = places.values().stream().map(JobPlace::definition).collect(Collectors.toSet());
+        return ids.isEmpty()
+                ? Map.of()
+                : Maps.uniqueIndex(session.progress().definitions(ids, WaitQuery.hasCases()), DefinitionRow::id);
+    }
+
     private FailedJobs.Group describe(Kind kind, List<Member> members) {
         Member first = members.get(0);
-        String name = ProcessDefinitionUtil.getProcessDefinition(first.place().definition())
-                .getName();
         long deadLettered = members.stream()
                 .filter(member -> FailedJob.State.valueOf(member.row().state()) == FailedJob.State.DEAD_LETTERED)
                 .count();
         return new FailedJobs.Group(
                 kind.id(),
-                Strings.isNullOrEmpty(name) ? kind.process() : name,
+                first.definition().name(),
                 kind.tenant(),
                 describe(first),
                 new FailedJobs.Counts(members.size() - deadLettered, deadLettered));
@@ -159,8 +183,10 @@ final class FailedJobGroups {
                 member.state(),
                 member.row().instance(),
                 member.place().activity(),
-                definitions.activityName(
-                        member.place().definition(), member.place().activity()),
+                member.definition().isCase()
+                        ? Strings.emptyToNull(member.place().activityName())
+                        : definitions.activityName(
+                                member.place().definition(), member.place().activity()),
                 member.state() == FailedJob.State.FAILING ? member.row().due() : null,
                 member.cause().exception(),
                 member.row().error(),

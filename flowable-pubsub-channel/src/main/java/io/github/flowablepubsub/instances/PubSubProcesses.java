@@ -4,15 +4,19 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.CallActivity;
+import org.flowable.bpmn.model.CaseServiceTask;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
@@ -21,7 +25,7 @@ import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.repository.ProcessDefinition;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out which process definitions use a Pub/Sub channel, within a transaction. */
+/** Finds out which process and case definitions use a Pub/Sub channel, within a transaction. */
 final class PubSubProcesses {
 
     private final ChannelRegistry channels;
@@ -35,9 +39,9 @@ final class PubSubProcesses {
     }
 
     /**
-     * Returns whether an instance uses a channel: by itself, through the processes that it calls, or as part of a caller.
+     * Returns whether an instance uses a channel: by itself, through what it calls, or as part of a caller.
      *
-     * @param root the definition of the instance at the top of its call chain
+     * @param root the definition of its caller, as in {@link JobPlace#root()}
      */
     boolean include(String definition, @Nullable String root) {
         return usesChannel(definition) || (root != null && usesChannel(root));
@@ -48,46 +52,74 @@ final class PubSubProcesses {
     }
 
     private boolean usesChannel(String id, Set<String> seen) {
-        Process process = definitions.process(id).orElse(null);
-        if (process == null || !seen.add(id)) {
-            return false;
-        }
-        String tenant = Strings.nullToEmpty(
-                ProcessDefinitionUtil.getProcessDefinition(id).getTenantId());
-        List<ChannelConfig> inbound = channels.all().stream()
-                .filter(channel -> Expectation.reaches(channel, tenant))
-                .map(RegisteredChannel::config)
-                .toList();
-        List<FlowNode> nodes = process.findFlowElementsOfType(FlowNode.class);
-        return inbound.stream()
-                        .map(ChannelConfig::correlation)
-                        .anyMatch(target ->
-                                target != null && target.processDefinitionKey().equals(process.getId()))
-                || nodes.stream().flatMap(PubSubProcesses::receivedEvent).anyMatch(event -> inbound.stream()
-                        .anyMatch(config -> config.mayBring(event)))
-                || nodes.stream().anyMatch(node -> sends.task(id, node.getId()).isPresent())
-                || nodes.stream().flatMap(PubSubProcesses::called).anyMatch(called -> usesChannel(called, seen));
+        ModelOutline model = seen.add(id) ? outline(id).orElse(null) : null;
+        return model != null
+                && (receives(model)
+                        || model.channelKeys().stream()
+                                .anyMatch(keys -> !sends.channels(keys).isEmpty())
+                        || called(model).anyMatch(called -> usesChannel(called, seen)));
     }
 
-    private static Stream<String> receivedEvent(FlowNode node) {
+    private boolean receives(ModelOutline model) {
+        return channels.all().stream()
+                .filter(channel -> Expectation.reaches(channel, model.tenant()))
+                .map(RegisteredChannel::config)
+                .anyMatch(config ->
+                        correlatesTo(config, model) || model.events().stream().anyMatch(config::mayBring));
+    }
+
+    private static boolean correlatesTo(ChannelConfig channel, ModelOutline model) {
+        var target = channel.correlation();
+        return target != null && target.processDefinitionKey().equals(model.processKey());
+    }
+
+    private Optional<ModelOutline> outline(String id) {
+        return definitions
+                .process(id)
+                .map(process -> outline(id, process))
+                .or(() -> WaitQuery.hasCases() ? CaseModels.outline(id) : Optional.empty());
+    }
+
+    private static ModelOutline outline(String id, Process process) {
+        return new ModelOutline(
+                process.getId(),
+                Strings.nullToEmpty(
+                        ProcessDefinitionUtil.getProcessDefinition(id).getTenantId()),
+                values(process, FlowNode.class, PubSubProcesses::receivedEvent),
+                values(process, SendEventServiceTask.class, SendQuery::channelKeys),
+                values(process, CallActivity.class, CallActivity::getCalledElement),
+                values(process, CaseServiceTask.class, CaseServiceTask::getCaseDefinitionKey));
+    }
+
+    private static <T extends FlowNode> List<String> values(
+            Process process, Class<T> type, Function<T, @Nullable String> value) {
+        return process.findFlowElementsOfType(type).stream()
+                .map(value)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static @Nullable String receivedEvent(FlowNode node) {
         if (node instanceof SendEventServiceTask task) {
             return task.isTriggerable()
-                    ? Stream.of(Objects.requireNonNullElse(
-                            Strings.emptyToNull(task.getTriggerEventType()), task.getEventType()))
-                    : Stream.empty();
+                    ? Objects.requireNonNullElse(Strings.emptyToNull(task.getTriggerEventType()), task.getEventType())
+                    : null;
         }
-        return Stream.ofNullable(BpmnElements.eventType(node));
+        return BpmnElements.eventType(node);
     }
 
-    /** Returns the latest definitions with the key that a call activity names. An expression is not evaluated. */
-    private static Stream<String> called(FlowNode node) {
-        if (!(node instanceof CallActivity call) || call.getCalledElement() == null) {
-            return Stream.empty();
-        }
+    /** Returns the latest definitions with the keys that a model calls. */
+    private static Stream<String> called(ModelOutline model) {
+        return Stream.concat(
+                model.calledProcesses().stream().flatMap(PubSubProcesses::latestProcesses),
+                WaitQuery.hasCases() ? model.calledCases().stream().flatMap(CaseModels::latest) : Stream.empty());
+    }
+
+    private static Stream<String> latestProcesses(String key) {
         return CommandContextUtil.getProcessEngineConfiguration()
                 .getRepositoryService()
                 .createProcessDefinitionQuery()
-                .processDefinitionKey(call.getCalledElement())
+                .processDefinitionKey(key)
                 .latestVersion()
                 .list()
                 .stream()

@@ -127,18 +127,24 @@ final class SendQuery {
         if (!(definitions.element(definition, activity).orElse(null) instanceof SendEventServiceTask task)) {
             return Optional.empty();
         }
-        String keys = task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()
-                .findFirst()
-                .map(ExtensionElement::getElementText)
-                .orElse("");
-        if (keys.contains("{")) {
-            return Optional.of(new Task(task.getEventType(), List.of(keys), task.isTriggerable()));
-        }
-        List<String> channels =
-                Stream.of(keys.split(",", -1)).filter(outbound::contains).toList();
+        List<String> channels = channels(channelKeys(task));
         return channels.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Task(task.getEventType(), channels, task.isTriggerable()));
+    }
+
+    static String channelKeys(SendEventServiceTask task) {
+        return task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()
+                .findFirst()
+                .map(ExtensionElement::getElementText)
+                .orElse("");
+    }
+
+    /** Returns the Pub/Sub channels among a send task's channel keys. An expression may name one, so it counts as one. */
+    List<String> channels(String keys) {
+        return keys.contains("{")
+                ? List.of(keys)
+                : Stream.of(keys.split(",", -1)).filter(outbound::contains).toList();
     }
 
     /** Returns whether {@link #find} lists the jobs at a place. */

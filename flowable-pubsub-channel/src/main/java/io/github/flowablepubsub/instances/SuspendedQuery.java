@@ -16,13 +16,14 @@ final class SuspendedQuery {
 
     static SuspendedInstances find(InboxSession session, ChannelRegistry channels, int limit) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
-        List<SuspendedGroup> groups = session.progress().suspendedGroups().stream()
+        List<SuspendedGroup> groups = session.progress().suspendedGroups(WaitQuery.hasCases()).stream()
                 .filter(group -> processes.include(group.definition(), group.root()))
                 .toList();
         if (groups.isEmpty()) {
             return new SuspendedInstances(0, List.of());
         }
-        List<SuspendedRow> rows = session.progress().suspended(Lists.transform(groups, SuspendedGroup::id), limit);
+        List<SuspendedRow> rows =
+                session.progress().suspended(Lists.transform(groups, SuspendedGroup::id), WaitQuery.hasCases(), limit);
         Map<String, String> names = Definitions.names(session, Lists.transform(rows, SuspendedRow::definition));
         Map<String, String> keys = new CorrelationLookup(session.instances(), channels)
                 .keysByInstance(Lists.transform(rows, SuspendedRow::id));

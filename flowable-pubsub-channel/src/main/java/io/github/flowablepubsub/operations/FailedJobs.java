@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failed jobs of the processes that use a Pub/Sub channel, grouped by process, activity and root cause. Failed sends
- * are left out; see {@link Sends}.
+ * The failed jobs of the processes and cases that use a Pub/Sub channel, grouped by process, activity and root cause. The
+ * failed sends of processes are left out; see {@link Sends}.
  *
  * @param counts the counts of all such jobs
  * @param groups the largest groups up to the query's limit, largest first
@@ -40,7 +40,7 @@ public record FailedJobs(Counts counts, List<Group> groups, int groupCount, bool
      * the same if they differ only in words with digits, such as order numbers.
      *
      * @param id identifies the group on every node, for as long as it has jobs
-     * @param process name of the process, or its key if it has none
+     * @param process name of the process or case, or its key if it has none
      * @param tenant empty if the process has none
      * @param example the group's first job
      */

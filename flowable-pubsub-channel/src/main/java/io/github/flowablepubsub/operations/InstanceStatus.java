@@ -11,7 +11,7 @@ import java.util.Map;
  *     whose channel is not known
  * @param outbound the counts of unsent events of each outbound channel
  * @param pendingAges the age of the oldest pending send of each outbound channel that has one
- * @param failedJobs the other failed jobs of the processes that use a Pub/Sub channel
+ * @param failedJobs the other failed jobs of the processes and cases that use a Pub/Sub channel
  */
 public record InstanceStatus(
         Map<String, Long> overdue,

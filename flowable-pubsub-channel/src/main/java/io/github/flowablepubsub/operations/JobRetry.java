@@ -50,7 +50,7 @@ final class JobRetry {
     }
 
     /**
-     * Retries jobs of process instances, each in a transaction of its own.
+     * Retries jobs of process or case instances, each in a transaction of its own.
      *
      * @param continued the operation that an earlier call began; null to begin one
      */

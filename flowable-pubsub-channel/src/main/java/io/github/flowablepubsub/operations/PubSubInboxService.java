@@ -513,8 +513,8 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Returns the failed jobs of the processes that use a Pub/Sub channel, in up to {@code limit} groups. The first call
-     * on a node reads the stack trace of each job; later calls read only new ones.
+     * Returns the failed jobs of the processes and cases that use a Pub/Sub channel, in up to {@code limit} groups. The
+     * first call on a node reads the stack trace of each job; later calls read only new ones.
      *
      * @throws IllegalArgumentException unless the limit is between 1 and {@value #MAX_PAGE}
      */
@@ -536,7 +536,7 @@ public final class PubSubInboxService {
     }
 
     /**
-     * Retries those of the given jobs of process instances that are still failing or dead-lettered, as
+     * Retries those of the given jobs that are still failing or dead-lettered, as
      * {@link #retryJob} does. They are one line of the audit trail.
      *
      * @param operation {@link FailedJobs.Retried#operation()} of the previous call, to continue its line; null for the

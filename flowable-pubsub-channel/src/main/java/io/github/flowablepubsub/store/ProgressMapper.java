@@ -19,10 +19,15 @@ public interface ProgressMapper {
         ACT_HI_ACTINST
     }
 
-    record DefinitionName(String id, String name) {}
+    /**
+     * A process or case definition.
+     *
+     * @param name its key if it has no name
+     * @param tenant empty if it has none
+     */
+    record DefinitionRow(String id, String key, String name, String tenant, Boolean isCase) {}
 
-    /** Returns the name, or else the key, of these process and case definitions. */
-    List<DefinitionName> definitionNames(Collection<String> definitions, boolean cases);
+    List<DefinitionRow> definitions(Collection<String> definitions, boolean cases);
 
     /**
      * One run of a send task.
@@ -99,21 +104,24 @@ public interface ProgressMapper {
     List<StackTrace> stackTraces(Collection<String> ids);
 
     /**
-     * The failed jobs of one type at one activity of a process definition.
+     * The failed jobs of one type at one activity of a process or case definition.
      *
-     * @param root the definition of the instance at the top of the call chain; null without a caller
+     * @param root the definition of the instance's caller; null if it has none. Among processes, that is the top of
+     *     the call chain
+     * @param activityName the name that the jobs have recorded
      */
     record JobPlace(
             String id,
             String definition,
             @Nullable String root,
             @Nullable String activity,
+            @Nullable String activityName,
             @Nullable String handler,
             Long jobs,
             Long deadLettered) {}
 
-    /** Counts the failed jobs of all process instances. */
-    List<JobPlace> failedJobPlaces();
+    /** Counts the failed jobs of all process and case instances. */
+    List<JobPlace> failedJobPlaces(boolean cases);
 
     /**
      * A failed job at a {@link JobPlace}.
@@ -133,15 +141,15 @@ public interface ProgressMapper {
             @Nullable Integer stackTraceRevision) {}
 
     /** Returns the failed jobs at these places: dead-lettered ones first, then oldest first. */
-    List<PlacedJob> failedJobsAt(Collection<String> places, int limit);
+    List<PlacedJob> failedJobsAt(Collection<String> places, boolean cases, int limit);
 
     record SuspendedGroup(String id, String definition, @Nullable String root, Long instances) {}
 
     /** Counts all suspended process instances. */
-    List<SuspendedGroup> suspendedGroups();
+    List<SuspendedGroup> suspendedGroups(boolean cases);
 
     record SuspendedRow(String id, String definition, @Nullable String businessKey) {}
 
     /** Returns the suspended process instances of these groups, oldest first. */
-    List<SuspendedRow> suspended(Collection<String> groups, int limit);
+    List<SuspendedRow> suspended(Collection<String> groups, boolean cases, int limit);
 }

@@ -4,11 +4,12 @@
 
     <sql id="instances"><foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
 
-    <select id="definitionNames" resultType="io.github.flowablepubsub.store.ProgressMapper$DefinitionName" flushCache="true">
-        select ID_, coalesce(nullif(NAME_, ''), KEY_) LABEL_ from ${prefix}ACT_RE_PROCDEF
+    <select id="definitions" resultType="io.github.flowablepubsub.store.ProgressMapper$DefinitionRow" flushCache="true">
+        select ID_, KEY_, coalesce(nullif(NAME_, ''), KEY_) LABEL_, coalesce(TENANT_ID_, '') TENANT_, false IS_CASE_
+        from ${prefix}ACT_RE_PROCDEF
         where ID_ in <foreach collection="definitions" item="v" open="(" separator="," close=")">#{v}</foreach>
         <if test="cases">
-            union all select ID_, coalesce(nullif(NAME_, ''), KEY_) from ${prefix}ACT_CMMN_CASEDEF
+            union all select ID_, KEY_, coalesce(nullif(NAME_, ''), KEY_), coalesce(TENANT_ID_, ''), true from ${prefix}ACT_CMMN_CASEDEF
             where ID_ in <foreach collection="definitions" item="v" open="(" separator="," close=")">#{v}</foreach>
         </if>
     </select>
@@ -89,8 +90,12 @@
         where ELEMENT_ID_ is not null group by ELEMENT_ID_
     </select>
 
+    <sql id="ofProcesses">PROCESS_INSTANCE_ID_ is not null</sql>
+
+    <sql id="ofCases">(PROCESS_INSTANCE_ID_ is null and SCOPE_TYPE_ = 'cmmn')</sql>
+
     <sql id="ofInstances">
-        <if test="instances == null">PROCESS_INSTANCE_ID_ is not null</if>
+        <if test="instances == null">(<include refid="ofProcesses"/> <if test="cases">or <include refid="ofCases"/></if>)</if>
         <if test="instances != null">
             (PROCESS_INSTANCE_ID_ in <include refid="instances"/> <if test="cases">or SCOPE_ID_ in <include refid="instances"/></if>)
         </if>
@@ -113,34 +118,50 @@
     </select>
 
     <!--
-        The definition at the top of the call chain of the instance "e"; null if it has no caller. Few have one, and a
-        join would read all executions.
+        The definition at the top of the call chain of the process instance "e", or that of the case that has started it;
+        null if it has no caller. Few have one, and a join would read all executions.
     -->
     <sql id="root">
         case when e.SUPER_EXEC_ is not null
-            then (select r.PROC_DEF_ID_ from ${prefix}ACT_RU_EXECUTION r where r.ID_ = e.ROOT_PROC_INST_ID_) end ROOT_
+            then (select r.PROC_DEF_ID_ from ${prefix}ACT_RU_EXECUTION r where r.ID_ = e.ROOT_PROC_INST_ID_)
+        <if test="cases">
+            when e.CALLBACK_ID_ is not null
+            then (select p.CASE_DEF_ID_ from ${prefix}ACT_CMMN_RU_PLAN_ITEM_INST p where p.ID_ = e.CALLBACK_ID_)
+        </if>
+        end ROOT_
     </sql>
 
-    <sql id="ofProcesses">PROCESS_INSTANCE_ID_ is not null</sql>
+    <sql id="instanceOfJob">join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_</sql>
+    <!-- The limit makes PostgreSQL look up each job's instance, instead of hashing all executions on disk. -->
+    <sql id="instanceOfJob" databaseId="postgres">
+        cross join lateral (select * from ${prefix}ACT_RU_EXECUTION where ID_ = j.PROCESS_INSTANCE_ID_ limit 1) e
+    </sql>
 
     <sql id="allFailedJobs">
-        (select j.*, e.PROC_DEF_ID_, e.SUSPENSION_STATE_, e.BUSINESS_KEY_, <include refid="root"/>
+        (select j.*, e.ID_ INSTANCE_, e.PROC_DEF_ID_ DEFINITION_, e.SUSPENSION_STATE_, e.BUSINESS_KEY_, <include refid="root"/>
         from <include refid="failedJobTables"><property name="owner" value="ofProcesses"/></include>
-        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.PROCESS_INSTANCE_ID_) f
+        <include refid="instanceOfJob"/>
+        <if test="cases">
+            union all select j.*, c.ID_, c.CASE_DEF_ID_, 1, c.BUSINESS_KEY_, coalesce(
+                (select p.CASE_DEF_ID_ from ${prefix}ACT_CMMN_RU_CASE_INST p where p.ID_ = c.PARENT_ID_),
+                (select x.PROC_DEF_ID_ from ${prefix}ACT_RU_EXECUTION x where x.ID_ = c.CALLBACK_ID_))
+            from <include refid="failedJobTables"><property name="owner" value="ofCases"/></include>
+            join ${prefix}ACT_CMMN_RU_CASE_INST c on c.ID_ = j.SCOPE_ID_
+        </if>) f
     </sql>
 
-    <sql id="jobPlace">concat(PROC_DEF_ID_, '|', coalesce(ROOT_, ''), '|', coalesce(ELEMENT_ID_, ''), '|', coalesce(HANDLER_TYPE_, ''))</sql>
+    <sql id="jobPlace">concat(DEFINITION_, '|', coalesce(ROOT_, ''), '|', coalesce(ELEMENT_ID_, ''), '|', coalesce(HANDLER_TYPE_, ''))</sql>
 
     <select id="failedJobPlaces" resultType="io.github.flowablepubsub.store.ProgressMapper$JobPlace" flushCache="true">
-        select <include refid="jobPlace"/> PLACE_, PROC_DEF_ID_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_,
+        select <include refid="jobPlace"/> PLACE_, DEFINITION_, ROOT_, ELEMENT_ID_, max(ELEMENT_NAME_) LABEL_, HANDLER_TYPE_,
             count(*) JOBS_, count(case when STATE_ = 'DEAD_LETTERED' then 1 end) DEAD_LETTERED_
         from <include refid="allFailedJobs"/>
-        group by PROC_DEF_ID_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_
+        group by DEFINITION_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_
     </select>
 
     <select id="failedJobsAt" resultType="io.github.flowablepubsub.store.ProgressMapper$PlacedJob" flushCache="true">
         select f.ID_, <include refid="jobPlace"/> PLACE_, STATE_, coalesce(SUSPENSION_STATE_, 1) = 2 SUSPENDED_,
-            PROCESS_INSTANCE_ID_, BUSINESS_KEY_, DUEDATE_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_, b.REV_
+            INSTANCE_, BUSINESS_KEY_, DUEDATE_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_, b.REV_
         from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = f.EXCEPTION_STACK_ID_
         where <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by STATE_, CREATE_TIME_, f.ID_ limit #{limit}

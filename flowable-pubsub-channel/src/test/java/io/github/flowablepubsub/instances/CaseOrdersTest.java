@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.correlation.CaseTest;
@@ -8,12 +9,16 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.flowable.engine.ManagementService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -49,23 +54,14 @@ class CaseOrdersTest {
     void aFailedJobOfACaseIsListedAndRetried() {
         Queue<String> stock = new ConcurrentLinkedQueue<>();
         try (CaseLab lab = new CaseLab(Map.of("stock", stock))) {
-            lab.deployCase(
-                    """
-                    <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL"
-                        xmlns:flowable="http://flowable.org/cmmn" targetNamespace="test">
-                      <case id="picking" name="Picking"><casePlanModel id="plan">
-                        <planItem id="i-pick" definitionRef="pick"/>
-                        <task id="pick" name="Pick it" flowable:async="true" flowable:type="java" flowable:expression="${stock.remove()}"/>
-                      </casePlanModel></case>
-                    </definitions>
-                    """);
+            lab.deployCase(picking("picking", ""));
             lab.runJobs();
             String instance = lab.startCase("picking", "A-2");
             PubSubInboxService inbox = lab.node.pubsub.inbox();
             Timeline failing = await().atMost(Duration.ofSeconds(30))
                     .until(() -> inbox.search(instance), found -> !found.failedJobs()
                             .isEmpty());
-            assertThat(failing.instances()).extracting(Timeline.Instance::name).containsExactly("Picking");
+            assertThat(failing.instances()).extracting(Timeline.Instance::name).containsExactly("Case picking");
             assertThat(inbox.progress(instance)).isEmpty();
             FailedJob job = failing.failedJobs().get(0);
             assertThat(job)
@@ -76,5 +72,123 @@ class CaseOrdersTest {
             assertThat(inbox.retryJob(instance, job.job(), "erika", null)).isTrue();
             await().atMost(Duration.ofSeconds(30)).until(() -> lab.cases("picking") == 0);
         }
+    }
+
+    @Test
+    void theFailedJobsOfCasesThatUseAChannelAreCounted_groupedAndRetried() {
+        Queue<String> stock = new ConcurrentLinkedQueue<>();
+        try (CaseLab lab = new CaseLab(Map.of("stock", stock), Duration.ofMillis(300))) {
+            deployCasesThatPick(lab);
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+            await().until(() -> !inbox.inboundChannels().isEmpty());
+            List<String> instances = Stream.of("receives", "receives", "sends", "calls", "unrelated")
+                    .map(key -> lab.startCase(key, "A-3"))
+                    .toList();
+            ManagementService jobs = lab.node.engine.getManagementService();
+            String step = jobs.createJobQuery().elementId("step").singleResult().getId();
+            jobs.moveJobToDeadLetterJob(step);
+            lab.runJobs();
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> lab.jobs().createTimerJobQuery().count() == 7);
+            lab.jobs()
+                    .moveJobToDeadLetterJob(lab.jobs()
+                            .createTimerJobQuery()
+                            .caseInstanceId(instances.get(0))
+                            .singleResult()
+                            .getId());
+
+            FailedJobs failed = inbox.failedJobs(10);
+
+            assertThat(failed.groups())
+                    .extracting(FailedJobs.Group::process, FailedJobs.Group::counts)
+                    .containsExactlyInAnyOrder(
+                            tuple("Case receives", new FailedJobs.Counts(2, 1)),
+                            tuple("Case sends", new FailedJobs.Counts(1, 0)),
+                            tuple("Case calls", new FailedJobs.Counts(1, 0)),
+                            tuple("Case helper", new FailedJobs.Counts(1, 0)),
+                            tuple("helps", new FailedJobs.Counts(0, 1)));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> lab.node.pubsub.instanceStatus().failedJobs().equals(new FailedJobs.Counts(5, 2)));
+            FailedJobs.Group largest = failed.groups().get(0);
+            assertThat(largest.example())
+                    .extracting(FailedJob::activityName, FailedJob::exception)
+                    .containsExactly("Pick it", "java.util.NoSuchElementException");
+            FailedJobs.Members members = inbox.failedJobsOf(largest.id(), 10);
+            assertThat(members.keys()).containsEntry(instances.get(0), "Auftrag A-3");
+
+            stock.addAll(List.of("first", "second", "third"));
+            assertThat(inbox.retryJobs(members.retryable(), null, "erika", null).done())
+                    .isEqualTo(3);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> inbox.failedJobs(10).counts().equals(new FailedJobs.Counts(3, 1)));
+        }
+    }
+
+    /** The case {@code helper} and the process {@code helps} use no channel, but a case that does calls them. */
+    private static void deployCasesThatPick(CaseLab lab) {
+        lab.server.createTopic("cases");
+        lab.server.createSubscription("cases-sub", "cases");
+        lab.node.deployEvents(Map.of(
+                "c.channel",
+                Models.channel("cases-sub", "{}"),
+                "out.channel",
+                "{\"key\": \"out\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"cases\"}",
+                "e.event",
+                Models.event("auftragAbgeschlossen")));
+        lab.node.deployProcess(
+                """
+                <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:flowable="http://flowable.org/bpmn" targetNamespace="test">
+                  <process id="helps">
+                    <startEvent id="start"/>
+                    <sequenceFlow sourceRef="start" targetRef="step"/>
+                    <serviceTask id="step" flowable:async="true" flowable:expression="${missing}"/>
+                  </process>
+                </definitions>
+                """);
+        String event = "<flowable:eventType>auftragAbgeschlossen</flowable:eventType>";
+        Map.of(
+                        "receives",
+                        """
+                        <planItem id="i-wait" definitionRef="wait"/>
+                        <eventListener id="wait"><extensionElements>%s</extensionElements></eventListener>
+                        """
+                                .formatted(event),
+                        "sends",
+                        """
+                        <planItem id="i-send" definitionRef="send"><itemControl><manualActivationRule/></itemControl></planItem>
+                        <task id="send" flowable:type="send-event"><extensionElements>
+                          %s<flowable:channelKey>out</flowable:channelKey>
+                        </extensionElements></task>
+                        """
+                                .formatted(event),
+                        "calls",
+                        """
+                        <planItem id="i-receives" definitionRef="call-receives"/>
+                        <planItem id="i-helper" definitionRef="call-helper"/>
+                        <planItem id="i-helps" definitionRef="call-helps"/>
+                        <caseTask id="call-receives" caseRef="receives"/>
+                        <caseTask id="call-helper" caseRef="helper"/>
+                        <processTask id="call-helps"><processRefExpression>helps</processRefExpression></processTask>
+                        """,
+                        "helper",
+                        "",
+                        "unrelated",
+                        "")
+                .forEach((key, items) -> lab.deployCase(picking(key, items)));
+    }
+
+    /** Returns a case with an asynchronous task that fails while the stock is empty. */
+    private static String picking(String key, String furtherItems) {
+        return """
+                <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL"
+                    xmlns:flowable="http://flowable.org/cmmn" targetNamespace="test">
+                  <case id="%1$s" name="Case %1$s"><casePlanModel id="plan">
+                    <planItem id="i-pick" definitionRef="pick"/>
+                    %2$s
+                    <task id="pick" name="Pick it" flowable:async="true" flowable:type="java" flowable:expression="${stock.remove()}"/>
+                  </casePlanModel></case>
+                </definitions>
+                """
+                .formatted(key, furtherItems);
     }
 }

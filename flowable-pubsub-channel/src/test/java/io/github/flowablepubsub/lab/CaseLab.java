@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
+import org.flowable.cmmn.api.CmmnManagementService;
 import org.flowable.cmmn.api.CmmnRuntimeService;
 import org.flowable.cmmn.engine.CmmnEngineConfiguration;
 import org.flowable.cmmn.engine.configurator.CmmnEngineConfigurator;
@@ -23,16 +24,20 @@ public final class CaseLab implements AutoCloseable {
     private final CmmnEngineConfiguration cmmn = new CmmnEngineConfiguration();
 
     public CaseLab(Map<Object, Object> beans) {
+        this(beans, Duration.ofMinutes(5));
+    }
+
+    /** Creates a node that does sweep, and checks its instances as often. */
+    public CaseLab(Map<Object, Object> beans, Duration sweepInterval) {
         cmmn.setDisableEventRegistry(true); // it uses the process engine's, as under Spring Boot
         cmmn.setDisableIdmEngine(true);
         cmmn.setIdGenerator(new StrongUuidGenerator());
         cmmn.setBeans(new HashMap<>(beans));
-        node = Node.start(
-                database, Node.settings(server.endpoint()).setSweepInterval(Duration.ofMinutes(5)), configuration -> {
-                    configuration.setDataSource(pool);
-                    configuration.setIdGenerator(new StrongUuidGenerator()); // as under Spring Boot
-                    configuration.addConfigurator(new CmmnEngineConfigurator().setCmmnEngineConfiguration(cmmn));
-                });
+        node = Node.start(database, Node.settings(server.endpoint()).setSweepInterval(sweepInterval), configuration -> {
+            configuration.setDataSource(pool);
+            configuration.setIdGenerator(new StrongUuidGenerator()); // as under Spring Boot
+            configuration.addConfigurator(new CmmnEngineConfigurator().setCmmnEngineConfiguration(cmmn));
+        });
     }
 
     public void deployCase(String xml) {
@@ -46,6 +51,10 @@ public final class CaseLab implements AutoCloseable {
     public void runJobs() {
         cmmn.setAsyncFailedJobWaitTime(3600);
         cmmn.getAsyncExecutor().start();
+    }
+
+    public CmmnManagementService jobs() {
+        return cmmn.getCmmnManagementService();
     }
 
     public CmmnRuntimeService cases() {

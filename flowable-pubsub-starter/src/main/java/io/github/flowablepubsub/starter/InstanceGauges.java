@@ -45,7 +45,7 @@ final class InstanceGauges {
         Gauge.builder(
                         "flowable.pubsub.jobs.failed",
                         () -> count.applyAsLong(runtime.instanceStatus().failedJobs()))
-                .description("failed jobs of the processes that use a Pub/Sub channel, without sends")
+                .description("failed jobs of the processes and cases that use a Pub/Sub channel, without sends")
                 .tag("state", state.name())
                 .register(registry);
     }

@@ -1,0 +1,68 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.base.Strings;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.flowable.cmmn.api.CmmnRepositoryService;
+import org.flowable.cmmn.api.repository.CaseDefinition;
+import org.flowable.cmmn.engine.impl.util.CommandContextUtil;
+import org.flowable.cmmn.model.Case;
+import org.flowable.cmmn.model.CaseTask;
+import org.flowable.cmmn.model.ExtensionElement;
+import org.flowable.cmmn.model.GenericEventListener;
+import org.flowable.cmmn.model.PlanItemDefinition;
+import org.flowable.cmmn.model.ProcessTask;
+import org.flowable.cmmn.model.SendEventServiceTask;
+
+/** The CMMN part of {@link PubSubProcesses}. This class is loaded only if there is a CMMN engine. */
+final class CaseModels {
+
+    private CaseModels() {}
+
+    /** Returns the outline of a case definition; empty if there is none with this id. */
+    static Optional<ModelOutline> outline(String id) {
+        CaseDefinition definition =
+                repository().createCaseDefinitionQuery().caseDefinitionId(id).singleResult();
+        if (definition == null) {
+            return Optional.empty();
+        }
+        Case model = repository().getCmmnModel(id).getCaseById(definition.getKey());
+        return Optional.of(new ModelOutline(
+                null,
+                Strings.nullToEmpty(definition.getTenantId()),
+                given(Stream.concat(
+                        Stream.of(model.getStartEventType()),
+                        items(model, GenericEventListener.class).map(GenericEventListener::getEventType))),
+                given(items(model, SendEventServiceTask.class)
+                        .flatMap(task -> task.getExtensionElements().getOrDefault("channelKey", List.of()).stream())
+                        .map(ExtensionElement::getElementText)),
+                given(items(model, ProcessTask.class)
+                        .flatMap(task -> Stream.of(
+                                task.getProcess() == null
+                                        ? task.getProcessRef()
+                                        : task.getProcess().getExternalRef(),
+                                task.getProcessRefExpression()))),
+                given(items(model, CaseTask.class)
+                        .flatMap(task -> Stream.of(task.getCaseRef(), task.getCaseRefExpression())))));
+    }
+
+    /** Returns the id of each tenant's latest definition with this key. */
+    static Stream<String> latest(String key) {
+        return repository().createCaseDefinitionQuery().caseDefinitionKey(key).latestVersion().list().stream()
+                .map(CaseDefinition::getId);
+    }
+
+    private static CmmnRepositoryService repository() {
+        return CommandContextUtil.getCmmnEngineConfiguration().getCmmnRepositoryService();
+    }
+
+    private static <T extends PlanItemDefinition> Stream<T> items(Case model, Class<T> type) {
+        return model.getPlanModel().findPlanItemDefinitionsOfType(type, true).stream();
+    }
+
+    private static List<String> given(Stream<String> values) {
+        return values.filter(Objects::nonNull).toList();
+    }
+}
