@@ -2,7 +2,6 @@ package io.github.flowablepubsub.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpServer;
@@ -13,9 +12,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.sample.browser.Accessibility;
-import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,69 +32,34 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 import org.flowable.engine.runtime.Execution;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The inbox in the browser, after the sample's story: an operator looks, and repairs what it left. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
-class ConsoleTest {
+class ConsoleTest extends ConsoleFixture {
 
     private static final String ORDER = "A-1007";
 
     private static final String IMAGE = "<img src=x onerror=window.hacked=1>";
     private static final String SCRIPT = IMAGE + "<script>window.hacked=1</script>";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    private ConfigurableApplicationContext app;
-    private Browser browser;
-    private String page;
-
     @BeforeAll
-    void start() {
-        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
-        app = SampleApplication.builder()
-                .run(
-                        "--spring.datasource.url=jdbc:h2:mem:console;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
-                        "--sample.leave-ambiguous=true",
-                        "--sample.user=erika",
-                        "--flowable.pubsub.relay.stuck-after=3s",
-                        "--sample.password=geheim",
-                        "--flowable.pubsub.admin.show-payload=true");
-        browser = Browser.start();
-        page = "http://erika:geheim@127.0.0.1:" + app.getEnvironment().getProperty("local.server.port")
-                + "/actuator/pubsubinbox/console";
-    }
-
-    @AfterAll
-    void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (app != null) {
-            app.close();
-        }
-    }
-
-    private PubSubInboxService inbox() {
-        return app.getBean(PubSubInboxService.class);
+    void setUp() {
+        start(SampleApplication.builder(), "--sample.leave-ambiguous=true", "--flowable.pubsub.relay.stuck-after=3s");
     }
 
     private InboxMessage parked(Reason reason) {
-        return inbox().find(InboxFilter.PARKED.withReason(reason), 0, 10)
+        return inbox.find(InboxFilter.PARKED.withReason(reason), 0, 10)
                 .messages()
                 .get(0);
     }
@@ -143,11 +105,11 @@ class ConsoleTest {
         InboxMessage message = parked(Reason.UNREADABLE);
         browser.open(page + "#/" + message.id());
         browser.textWith("UNREADABLE");
-        inbox().discard(message.seen(), "kermit", "doppelt");
+        inbox.discard(message.seen(), "kermit", "doppelt");
         browser.click(By.xpath("//button[text()='Retry']"));
         browser.click(By.cssSelector("dialog button.main"));
         browser.textWith("Nothing was done: the message has changed since you looked. It is now discarded");
-        assertThat(inbox().get(message.id()).orElseThrow().finishedBy()).isEqualTo("kermit");
+        assertThat(inbox.get(message.id()).orElseThrow().finishedBy()).isEqualTo("kermit");
         browser.textWith("kermit discarded the message: doppelt");
         browser.open(page + "#/" + parked(Reason.NO_MATCH).id());
         assertThat(browser.textWith("Parked NO_MATCH")).doesNotContain("Nothing was done");
@@ -156,13 +118,12 @@ class ConsoleTest {
     @Test
     @Order(3)
     void aGroupIsDiscardedAfterAPreview_asItWasCounted() throws IOException {
-        PubSubServer server = app.getBean(PubSubServer.class);
         for (int i = 0; i < 300; i++) {
             server.publish("auftrag-rueckmeldungen", "kaputt " + i, Map.of());
         }
         InboxFilter unreadable = InboxFilter.PARKED.withReason(Reason.UNREADABLE);
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> inbox().find(unreadable, 0, 1000).messages().size() == 300);
+                .until(() -> inbox.find(unreadable, 0, 1000).messages().size() == 300);
         browser.open("about:blank");
         browser.open(page);
         browser.textWith("300\\s+\\S+ Parked UNREADABLE");
@@ -170,28 +131,27 @@ class ConsoleTest {
         browser.textWith("Discard 300 messages of channel auftragRueckmeldungen, parked as UNREADABLE\\?");
         server.publish("auftrag-rueckmeldungen", "kommt danach", Map.of());
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> inbox().find(unreadable, 0, 1000).messages().size() == 301);
+                .until(() -> inbox.find(unreadable, 0, 1000).messages().size() == 301);
         browser.type(By.name("why"), "kaputt");
         browser.click(By.cssSelector("dialog button.main"));
         browser.textWith("300 messages were discarded");
-        assertThat(inbox().auditOperations(Long.MAX_VALUE, 1).get(0).entries())
+        assertThat(inbox.auditOperations(Long.MAX_VALUE, 1).get(0).entries())
                 .as("its two requests are one line of the audit trail")
                 .isEqualTo(300);
-        assertThat(inbox().find(unreadable, 0, 1000).messages()).singleElement().satisfies(left -> assertThat(
-                        inbox().content(left.id()).orElseThrow().text())
+        assertThat(inbox.find(unreadable, 0, 1000).messages()).singleElement().satisfies(left -> assertThat(
+                        inbox.content(left.id()).orElseThrow().text())
                 .isEqualTo("kommt danach"));
     }
 
     @Test
     @Order(4)
     void scriptsOfAMessageStayText() throws IOException {
-        PubSubServer server = app.getBean(PubSubServer.class);
         String body = "{\"auftragId\": \"%s\", \"erledigtePositionen\": 1}".formatted(SCRIPT);
         String id = server.publish(
                 "auftrag-rueckmeldungen", body, Map.of("ereignisTyp", "auftragAbgeschlossen", "a", SCRIPT));
         InboxFilter filter = InboxFilter.UNFINISHED.withCorrelationKey(SCRIPT);
-        await().until(() -> !inbox().find(filter, 0, 1).messages().isEmpty());
-        InboxMessage message = inbox().find(filter, 0, 1).messages().get(0);
+        await().until(() -> !inbox.find(filter, 0, 1).messages().isEmpty());
+        InboxMessage message = inbox.find(filter, 0, 1).messages().get(0);
         assertThat(message.messageId()).isEqualTo(id);
         browser.open("about:blank");
         browser.open(page);
@@ -202,8 +162,8 @@ class ConsoleTest {
 
         server.publish("grosse-auftraege", "", Map.of("datei", IMAGE));
         InboxFilter failing = InboxFilter.UNFINISHED.withReason(Reason.PROCESS_FAILED);
-        await().until(() -> !inbox().find(failing, 0, 1).messages().isEmpty());
-        browser.open(page + "#/" + inbox().find(failing, 0, 1).messages().get(0).id());
+        await().until(() -> !inbox.find(failing, 0, 1).messages().isEmpty());
+        browser.open(page + "#/" + inbox.find(failing, 0, 1).messages().get(0).id());
         assertThat(browser.textWith("can't be fetched")).contains("file: " + IMAGE);
         assertThat(browser.run("return window.hacked ?? null")).isNull();
     }
@@ -244,7 +204,7 @@ class ConsoleTest {
         } finally {
             evil.stop(0);
         }
-        assertThat(inbox().get(message.id()).orElseThrow().state()).isEqualTo(MessageState.PARKED);
+        assertThat(inbox.get(message.id()).orElseThrow().state()).isEqualTo(MessageState.PARKED);
     }
 
     private void search(String text) {
@@ -265,18 +225,17 @@ class ConsoleTest {
     private void startUnanswered(String order) {
         app.getBean(ServiceProvider.class).keepQuietAbout(order);
         app.getBean(Orders.class).start(order, 5);
-        await().atMost(PATIENCE)
-                .until(() -> app.getBean(Orders.class).waiting(order).size() == 1);
+        soon().until(() -> app.getBean(Orders.class).waiting(order).size() == 1);
     }
 
     private void isInvoicedOnce(String order) {
         Invoices invoices = app.getBean(Invoices.class);
-        await().atMost(PATIENCE).until(() -> invoices.find(order).isPresent());
+        soon().until(() -> invoices.find(order).isPresent());
         assertThat(invoices.find(order).orElseThrow().aufrufe()).isEqualTo(1);
     }
 
     private void healthWarns(String warning) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        soon().untilAsserted(() -> {
             try (InputStream health = URI.create(app.getBean(Surroundings.class).healthUrl())
                     .toURL()
                     .openStream()) {
@@ -306,9 +265,8 @@ class ConsoleTest {
         startUnanswered("A-4711");
         app.getBean(ServiceProvider.class).complete("A-47l1", 5);
         InboxFilter typo = InboxFilter.PARKED.withCorrelationKey("A-47l1");
-        await().atMost(PATIENCE)
-                .until(() -> !inbox().find(typo, 0, 1).messages().isEmpty());
-        browser.open(page + "#/" + inbox().find(typo, 0, 1).messages().get(0).id());
+        soon().until(() -> !inbox.find(typo, 0, 1).messages().isEmpty());
+        browser.open(page + "#/" + inbox.find(typo, 0, 1).messages().get(0).id());
         press("Edit and retry");
         browser.type(
                 By.name("payload"),
@@ -325,9 +283,8 @@ class ConsoleTest {
         confirm("typo in the order number");
         browser.textWith(
                 "It was delivered at.*erika edited and retried the message: typo in the order number.*Original.*A-47l1");
-        app.getBean(PubSubServer.class)
-                .redeliver(app.getBean(Surroundings.class).subscription());
-        await().atMost(PATIENCE).until(() -> app.getBean(Surroundings.class).unacked() == 0);
+        server.redeliver(app.getBean(Surroundings.class).subscription());
+        soon().until(() -> app.getBean(Surroundings.class).unacked() == 0);
         isInvoicedOnce("A-4711");
     }
 
@@ -337,14 +294,13 @@ class ConsoleTest {
         startUnanswered("A-4712");
         app.getBean(ServiceProvider.class).complete("A-47l2", 5);
         // The sample's time to live is shorter than the browser may need.
-        await().atMost(PATIENCE)
-                .until(() -> app.getBean(JdbcTemplate.class)
-                                .update("update FLW_PUBSUB_INBOX set EXPIRES_AT_ = dateadd(hour, 1, current_timestamp),"
-                                        + " NEXT_ATTEMPT_ = dateadd(hour, 1, current_timestamp)"
-                                        + " where CORRELATION_KEY_ = 'A-47l2' and STATE_ = 'WAITING'")
-                        == 1);
+        soon().until(() -> app.getBean(JdbcTemplate.class)
+                        .update("update FLW_PUBSUB_INBOX set EXPIRES_AT_ = dateadd(hour, 1, current_timestamp),"
+                                + " NEXT_ATTEMPT_ = dateadd(hour, 1, current_timestamp)"
+                                + " where CORRELATION_KEY_ = 'A-47l2' and STATE_ = 'WAITING'")
+                == 1);
         browser.open(page + "#/"
-                + inbox().find(InboxFilter.UNFINISHED.withCorrelationKey("A-47l2"), 0, 1)
+                + inbox.find(InboxFilter.UNFINISHED.withCorrelationKey("A-47l2"), 0, 1)
                         .messages()
                         .get(0)
                         .id());
@@ -388,7 +344,6 @@ class ConsoleTest {
         assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
                 .isNull();
 
-        PubSubServer server = app.getBean(PubSubServer.class);
         server.createTopic("exports");
         server.createSubscription("exports-sub", "exports");
         browser.click(By.linkText("Overview"));
@@ -397,7 +352,7 @@ class ConsoleTest {
         press("Retry send");
         confirm("topic created");
         browser.textWith("The send was retried");
-        await().atMost(PATIENCE).until(() -> server.unacked("exports-sub") == 1);
+        soon().until(() -> server.unacked("exports-sub") == 1);
     }
 
     @Test
@@ -414,8 +369,7 @@ class ConsoleTest {
         PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(new PubSubSettings()
                 .setSweepInterval(Duration.ofMillis(100))
                 .setPlaceholders(app.getEnvironment()::resolveRequiredPlaceholders)
-                .setConnection(PubSubConnection.toEmulator(
-                        PubSubServer.PROJECT, app.getBean(PubSubServer.class).endpoint())));
+                .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, server.endpoint())));
         StandaloneProcessEngineConfiguration configuration = new StandaloneProcessEngineConfiguration();
         configuration.setDataSource(app.getBean(DataSource.class));
         configuration.setEngineName("second");
@@ -424,15 +378,12 @@ class ConsoleTest {
         configuration.addConfigurator(plugin);
         ProcessEngine second = configuration.buildProcessEngine();
         try {
-            await().atMost(PATIENCE)
-                    .until(() -> !plugin.runtime().consumers().isEmpty()
-                            && plugin.runtime().pausedChannels().size() == 1);
+            soon().until(() -> !plugin.runtime().consumers().isEmpty()
+                    && plugin.runtime().pausedChannels().size() == 1);
             app.getBean(ServiceProvider.class).complete("A-5001", 5);
             InboxFilter held = InboxFilter.UNFINISHED.withCorrelationKey("A-5001");
-            await().atMost(PATIENCE)
-                    .during(Duration.ofSeconds(2))
-                    .until(() ->
-                            inbox().find(held, 0, 1).messages().stream().anyMatch(message -> message.attempts() == 0));
+            soon().during(Duration.ofSeconds(2)).until(() -> inbox.find(held, 0, 1).messages().stream()
+                    .anyMatch(message -> message.attempts() == 0));
             press("Resume auftragRueckmeldungen");
             confirm("finished");
             isInvoicedOnce("A-5001");
@@ -496,7 +447,7 @@ class ConsoleTest {
                     .contains("Ask your administrator", "write-roles")
                     .doesNotContain("Set that property");
         }
-        assertThat(inbox().get(row).orElseThrow().state()).isEqualTo(MessageState.PARKED);
+        assertThat(inbox.get(row).orElseThrow().state()).isEqualTo(MessageState.PARKED);
     }
 
     private void isAccessible() throws IOException {

@@ -1,18 +1,13 @@
 package io.github.flowablepubsub.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.sample.browser.Accessibility;
-import io.github.flowablepubsub.sample.browser.Browser;
-import io.github.flowablepubsub.server.PubSubServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,21 +17,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.repository.DeploymentBuilder;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.provisioning.UserDetailsManager;
@@ -45,11 +35,10 @@ import org.springframework.security.provisioning.UserDetailsManager;
  * An operator's tasks in the console's lists, for a shop with two channels that detect their event keys. Its orders have
  * no business key, and wait for their payment and their parcel at once.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
 @Tag("once")
-class OperatorTasksTest {
+class OperatorTasksTest extends ConsoleFixture {
 
     private static final int ORDERS = 30;
     private static final String MARKUP = "<img src=x onerror=window.hacked=1>";
@@ -98,28 +87,16 @@ class OperatorTasksTest {
             </definitions>
             """;
 
-    private ConfigurableApplicationContext app;
-    private PubSubInboxService inbox;
     private JdbcTemplate database;
-    private Browser browser;
-    private String page;
 
     @BeforeAll
-    void start() {
-        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
-        app = SampleApplication.builder()
-                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(
-                        beans -> ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner")))
-                .run(
-                        "--spring.datasource.url=jdbc:h2:mem:operator-tasks;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
-                        "--flowable.eventregistry.deploy-resources=false",
-                        "--flowable.check-process-definitions=false",
-                        "--flowable.pubsub.policy.expect-within=1h",
-                        "--flowable.pubsub.relay.sweep-interval=300ms",
-                        "--flowable.pubsub.admin.show-payload=true",
-                        "--sample.user=erika",
-                        "--sample.password=geheim");
-        inbox = app.getBean(PubSubInboxService.class);
+    void setUp() {
+        start(
+                withoutStory(Map.of()),
+                "--flowable.eventregistry.deploy-resources=false",
+                "--flowable.check-process-definitions=false",
+                "--flowable.pubsub.policy.expect-within=1h",
+                "--flowable.pubsub.relay.sweep-interval=300ms");
         database = app.getBean(JdbcTemplate.class);
         deployShop();
         for (int i = 1; i <= ORDERS; i++) {
@@ -128,10 +105,7 @@ class OperatorTasksTest {
                 database.update("update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(hour, -26, CREATED_)");
             }
         }
-        browser = Browser.start();
         browser.look(1280, "light");
-        page = "http://erika:geheim@127.0.0.1:" + app.getEnvironment().getProperty("local.server.port")
-                + "/actuator/pubsubinbox/console";
     }
 
     /** Messages of the channel {@code orders} are parked at once if nobody waits for them. */
@@ -146,8 +120,8 @@ class OperatorTasksTest {
                             .formatted(event));
         }
         Map.of("orders", "PT0S", "payments", "P1D").forEach((channel, timeToLive) -> {
-            app.getBean(PubSubServer.class).createTopic(channel);
-            app.getBean(PubSubServer.class).createSubscription(channel + "-sub", channel);
+            server.createTopic(channel);
+            server.createSubscription(channel + "-sub", channel);
             shop.addString(
                     channel + ".channel",
                     """
@@ -163,20 +137,6 @@ class OperatorTasksTest {
         soon().until(() -> inbox.inboundChannels().contains(new ChannelId("payments", "")));
     }
 
-    @AfterAll
-    void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (app != null) {
-            app.close();
-        }
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(60));
-    }
-
     private void startOrder(String process, String order) {
         app.getBean(RuntimeService.class).startProcessInstanceByKey(process, Map.of("orderNumber", order));
     }
@@ -186,7 +146,7 @@ class OperatorTasksTest {
     }
 
     private long publish(String channel, String body, MessageState state) {
-        String id = app.getBean(PubSubServer.class).publish(channel, body);
+        String id = server.publish(channel, body);
         InboxFilter filter = new InboxFilter(List.of(state), channel, null, null, null, null, id, null, null);
         return soon().pollInterval(Duration.ofMillis(20))
                 .until(() -> inbox.find(filter, 0, 1).messages(), found -> !found.isEmpty())
@@ -451,7 +411,7 @@ class OperatorTasksTest {
         soon().until(() -> inbox.sends(1).channels().stream().anyMatch(channel -> channel.deadLettered() == 1));
         open("");
         browser.textWith("Dead-lettered orderChanged to carrier for SO-3001");
-        app.getBean(PubSubServer.class).createTopic("carrier");
+        server.createTopic("carrier");
         press("Retry send");
         confirm("topic created");
         browser.textWith("The send was retried");

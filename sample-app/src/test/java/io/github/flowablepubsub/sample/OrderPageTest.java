@@ -1,20 +1,14 @@
 package io.github.flowablepubsub.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.operations.FailedJob;
-import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.sample.browser.Accessibility;
-import io.github.flowablepubsub.sample.browser.Browser;
-import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -24,66 +18,41 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.repository.DeploymentBuilder;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.By;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 
 /** The order page in a browser, for a shop whose orders start by an event and call a shipping process. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 @Tag("once")
-class OrderPageTest {
+class OrderPageTest extends ConsoleFixture {
 
     private static final String MARKUP = "<img src=x onerror=window.hacked=1>&amp;";
 
     /** The orders for which the warehouse fails. */
     private final Set<String> outOfStock = ConcurrentHashMap.newKeySet();
 
-    private ConfigurableApplicationContext app;
-    private PubSubInboxService inbox;
-    private PubSubServer server;
-    private Browser browser;
-    private String page;
     private int visits;
 
     @BeforeAll
-    void start() throws IOException {
-        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
+    void setUp() throws IOException {
         JavaDelegate warehouse = execution -> {
             String order = execution.getVariable("orderId", String.class);
             if (outOfStock.contains(order)) {
                 throw new IllegalStateException("The warehouse has no stock for " + order);
             }
         };
-        app = SampleApplication.builder()
-                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(beans -> {
-                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner");
-                    beans.registerSingleton("warehouse", warehouse);
-                }))
-                .run(
-                        "--spring.datasource.url=jdbc:h2:mem:order-page;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
-                        "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
-                        "--sample.user=erika",
-                        "--sample.password=geheim",
-                        "--flowable.pubsub.admin.show-payload=true");
-        inbox = app.getBean(PubSubInboxService.class);
-        server = app.getBean(PubSubServer.class);
+        start(
+                withoutStory(Map.of("warehouse", warehouse)),
+                "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S");
         deployShop();
-        browser = Browser.start();
-        page = "http://erika:geheim@127.0.0.1:" + app.getEnvironment().getProperty("local.server.port")
-                + "/actuator/pubsubinbox/console";
     }
 
     private void deployShop() throws IOException {
@@ -127,20 +96,6 @@ class OrderPageTest {
     @BeforeEach
     void resetWindow() {
         browser.look(1280, "light");
-    }
-
-    @AfterAll
-    void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (app != null) {
-            app.close();
-        }
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30));
     }
 
     private void publish(String event, String order) {

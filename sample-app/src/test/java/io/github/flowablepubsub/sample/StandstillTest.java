@@ -1,18 +1,13 @@
 package io.github.flowablepubsub.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.sample.browser.Accessibility;
-import io.github.flowablepubsub.sample.browser.Browser;
-import io.github.flowablepubsub.server.PubSubServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,37 +15,36 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.awaitility.core.ConditionFactory;
+import java.util.regex.Pattern;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
 import org.flowable.engine.delegate.JavaDelegate;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.web.SecurityFilterChain;
 
 /** Parcel returns that stand still for each reason: what their page says first, and what the overview says. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
 @Tag("once")
-class StandstillTest {
+class StandstillTest extends ConsoleFixture {
 
     private static final String NOTHING = "Nothing is overdue, failing, parked, paused or suspended";
 
@@ -87,51 +81,42 @@ class StandstillTest {
             </definitions>
             """;
 
+    /** Asks for a form login, instead of the sample's Basic authentication, if the host is named {@code localhost}. */
+    static class FormLogin {
+
+        @Bean
+        @org.springframework.core.annotation.Order(0)
+        SecurityFilterChain formLogin(HttpSecurity http) throws Exception {
+            return http.securityMatcher(request -> request.getServerName().equals("localhost"))
+                    .authorizeHttpRequests(requests -> requests.anyRequest().authenticated())
+                    .formLogin(Customizer.withDefaults())
+                    .build();
+        }
+    }
+
     /** The activity that fails, by order. */
     private final Map<String, String> failing = new ConcurrentHashMap<>();
 
-    private ConfigurableApplicationContext app;
-    private PubSubInboxService inbox;
-    private PubSubServer server;
     private RuntimeService runtime;
-    private Browser browser;
-    private String page;
     private int visits;
 
     @BeforeAll
-    void start() {
-        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
+    void setUp() {
         JavaDelegate step = execution -> {
             String order = execution.getVariable("rma", String.class);
             if (execution.getCurrentActivityId().equals(failing.get(order))) {
                 throw new IllegalStateException("Wrapper text", new ConnectException("The bank refused " + order));
             }
         };
-        app = SampleApplication.builder()
-                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(beans -> {
-                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner");
-                    beans.registerSingleton("step", step);
-                }))
-                .run(
-                        "--spring.datasource.url=jdbc:h2:mem:standstill;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
-                        "--flowable.eventregistry.deploy-resources=false",
-                        "--flowable.check-process-definitions=false",
-                        "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
-                        "--flowable.pubsub.relay.sweep-interval=300ms",
-                        "--flowable.pubsub.admin.show-payload=true",
-                        "--sample.user=erika",
-                        "--sample.password=geheim");
-        inbox = app.getBean(PubSubInboxService.class);
-        server = app.getBean(PubSubServer.class);
+        start(
+                withoutStory(Map.of("step", step)).sources(FormLogin.class),
+                "--flowable.eventregistry.deploy-resources=false",
+                "--flowable.check-process-definitions=false",
+                "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
+                "--flowable.pubsub.relay.sweep-interval=300ms");
         runtime = app.getBean(RuntimeService.class);
         deployReturns();
-        browser = Browser.start();
-        page = "http://erika:geheim@" + host() + "/actuator/pubsubinbox/console";
         browser.open(page);
-    }
-
-    private String host() {
-        return "127.0.0.1:" + app.getEnvironment().getProperty("local.server.port");
     }
 
     private void deployReturns() {
@@ -157,20 +142,6 @@ class StandstillTest {
                 .addString("return.bpmn20.xml", MODEL)
                 .deploy();
         soon().until(() -> inbox.inboundChannels().contains(new ChannelId("orderUpdates", "")));
-    }
-
-    @AfterAll
-    void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (app != null) {
-            app.close();
-        }
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(60));
     }
 
     private String startReturn(String order) {
@@ -392,9 +363,24 @@ class StandstillTest {
                 .doesNotContain("deduplication");
     }
 
-    /** Runs the commands of the manual in a shell, against the sample's CSRF protection. */
     @Test
     @Order(6)
+    void aWaitWithANullKeyIsMarked() throws IOException {
+        String instance =
+                approve(runtime.startProcessInstanceByKey("return", "Walk-in", Collections.singletonMap("rma", null))
+                        .getId());
+
+        assertThat(firstSentence("Walk-in"))
+                .isEqualTo("No message parcelReceived can match, because the instance waits with a null key.");
+        browser.wholePictures("order-null-key");
+        open("/waiting", "Walk-in[^\\n]*Null key");
+        browser.wholePictures("waiting-null-key");
+        runtime.deleteProcessInstance(instance, "withdrawn");
+    }
+
+    /** Runs the commands of the manual in a shell, against the sample's CSRF protection. */
+    @Test
+    @Order(7)
     void theCommandsOfTheManualWork(@TempDir Path folder) throws Exception {
         InboxMessage message = parcel("4711", MessageState.WAITING);
         String commands = Manual.snippet("operations.md", "sh: http")
@@ -414,5 +400,37 @@ class StandstillTest {
                 .doesNotContain("Forbidden", "allowed:");
         assertThat(inbox.audit(Long.MAX_VALUE, 10))
                 .anyMatch(entry -> message.messageId().equals(entry.messageId()) && "erika".equals(entry.actor()));
+    }
+
+    @Test
+    @Order(8)
+    void theConsolesLinksAndItsAddressSurviveAFormLogin() throws IOException {
+        String site = "http://" + host().replace("127.0.0.1", "localhost");
+        String key = "Müller&Co#7?+100%/a=b";
+        long row = parcel(key, MessageState.WAITING).id();
+        browser.open(site + "/actuator/pubsubinbox/console?at=/" + row); // as in a dead-letter job
+        browser.logIn("erika", "geheim");
+        browser.textWith(Pattern.quote(key) + ".*Edit and retry");
+
+        browser.type(By.name("q"), key + "\n");
+        browser.textWith("No instance with this key was found");
+        String address = String.valueOf(browser.run("return location.href"));
+        String link = String.valueOf(browser.run("return document.querySelector('.diagnosis a').href"));
+        browser.deleteCookies();
+        browser.open(link);
+        browser.logIn("erika", "geheim");
+        browser.textWith(Pattern.quote(key) + ".*Edit and retry");
+
+        // Another tab opens the address and gets the login page, while this one still sends requests.
+        browser.deleteCookies();
+        browser.run("return fetch('" + address + "', {headers: {Accept: 'text/html,*/*;q=0.8'}}).then(() => null)");
+        browser.click(By.linkText("Audit trail"));
+        browser.textWith("Your login has expired");
+        browser.open(site + "/login");
+        browser.logIn("erika", "geheim");
+        soon().until(() ->
+                !String.valueOf(browser.run("return location.pathname")).equals("/login"));
+        assertThat(browser.run("return location.pathname")).isEqualTo("/actuator/pubsubinbox/console");
+        browser.textWith(Pattern.quote(key) + ".*No instance with this key was found");
     }
 }

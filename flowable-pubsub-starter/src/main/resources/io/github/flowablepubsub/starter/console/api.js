@@ -3,6 +3,9 @@ import { collectKeyTexts } from "./keys.js";
 
 const ENDPOINT = location.origin + location.pathname.replace(/\/console$/, "");
 
+/** Without this header, Spring Security takes a request for a page, and leads to it after the next login. */
+const ACCEPT_JSON = { Accept: "application/json" };
+
 /** @type {Session} */
 export const session = { mayWrite: false, mayPause: false, mayEdit: false, mayRetryJobs: false };
 
@@ -18,7 +21,7 @@ export function query(parameters) {
 
 /** @param {string} path */
 export async function get(path) {
-  return read(await fetch(ENDPOINT + path, { redirect: "manual" }));
+  return read(await fetch(ENDPOINT + path, { redirect: "manual", headers: ACCEPT_JSON }));
 }
 
 /**
@@ -28,7 +31,7 @@ export async function get(path) {
  */
 export async function post(path, body) {
   /** @param {Record<string, string>} csrf */
-  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", redirect: "manual", headers: { "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
+  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", redirect: "manual", headers: { ...ACCEPT_JSON, "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
   await loadSession(); // a login replaces the CSRF token
   const response = await send(session.csrf ? { [session.csrf.header]: session.csrf.token } : {});
   // An application that is set up for single-page apps expects the cookie's unmasked token.

@@ -82,6 +82,12 @@ public final class Browser implements AutoCloseable {
         driver.get(url);
     }
 
+    /** Fills in and submits Spring Security's login form. */
+    public void logIn(String user, String password) {
+        type(By.name("username"), user);
+        type(By.name("password"), password + "\n");
+    }
+
     /** Deletes the page's cookies, which ends its login. */
     public void deleteCookies() {
         driver.manage().deleteAllCookies();

@@ -1,0 +1,74 @@
+package io.github.flowablepubsub.sample;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.collect.ObjectArrays;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.sample.browser.Browser;
+import io.github.flowablepubsub.server.PubSubServer;
+import java.time.Duration;
+import java.util.Map;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The sample application and a browser, which the tests of a class share. The operator erika may see payloads. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ConsoleFixture {
+
+    ConfigurableApplicationContext app;
+    PubSubInboxService inbox;
+    PubSubServer server;
+    Browser browser;
+
+    /** The console's address, with erika's credentials. */
+    String page;
+
+    /** Returns the sample without its story, and with these further beans. */
+    static SpringApplicationBuilder withoutStory(Map<String, Object> furtherBeans) {
+        return SampleApplication.builder()
+                .initializers((ConfigurableApplicationContext context) -> context.addBeanFactoryPostProcessor(beans -> {
+                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("storyRunner");
+                    furtherBeans.forEach(beans::registerSingleton);
+                }));
+    }
+
+    /** Starts the application on a database of its own, and the browser. Skips the tests if there is no browser. */
+    final void start(SpringApplicationBuilder sample, String... arguments) {
+        assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
+        String[] common = {
+            "--spring.datasource.url=jdbc:h2:mem:" + getClass().getSimpleName()
+                    + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000",
+            "--flowable.pubsub.admin.show-payload=true",
+            "--sample.user=erika",
+            "--sample.password=geheim"
+        };
+        app = sample.run(ObjectArrays.concat(common, arguments, String.class));
+        inbox = app.getBean(PubSubInboxService.class);
+        server = app.getBean(PubSubServer.class);
+        browser = Browser.start();
+        page = "http://erika:geheim@" + host() + "/actuator/pubsubinbox/console";
+    }
+
+    final String host() {
+        return "127.0.0.1:" + app.getEnvironment().getProperty("local.server.port");
+    }
+
+    static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(60));
+    }
+
+    @AfterAll
+    final void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (app != null) {
+            app.close();
+        }
+    }
+}
