@@ -95,6 +95,12 @@
       <artifactId>spring-boot-starter-webflux</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- SingleSignOnTest runs the manual's OpenID Connect login. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-oauth2-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The console is tested in a browser. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

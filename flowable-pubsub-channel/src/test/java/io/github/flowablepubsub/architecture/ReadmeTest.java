@@ -176,8 +176,9 @@ class ReadmeTest {
             for (Path page : Stream.concat(Stream.of(ROOT.resolve("README.md")), docs)
                     .filter(path -> path.toString().endsWith(".md"))
                     .toList()) {
-                // The sample's WebFluxTest compiles and runs its block from the page itself.
-                Matcher java = Pattern.compile("(?<!<!-- java: webflux -->\n)```java\n(.*?)\n```", Pattern.DOTALL)
+                // The sample's WebFluxTest and SingleSignOnTest compile and run their blocks from the page itself.
+                Matcher java = Pattern.compile(
+                                "(?<!<!-- java: (?:webflux|sso) -->\n)```java\n(.*?)\n```", Pattern.DOTALL)
                         .matcher(Files.readString(page));
                 while (java.find()) {
                     String[] parts = squeezed(java.group(1)).split(" ?… ?");

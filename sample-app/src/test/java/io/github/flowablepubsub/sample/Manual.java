@@ -1,10 +1,15 @@
 package io.github.flowablepubsub.sample;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
 
 /** Reads the code blocks of the manual's pages. */
 final class Manual {
@@ -20,5 +25,15 @@ final class Manual {
             throw new IllegalArgumentException(page + " has no block " + marker);
         }
         return block.group(1);
+    }
+
+    /** Compiles a code block into the folder, and returns the loader of its classes. */
+    static URLClassLoader compile(String page, String marker, String imports, Path folder) throws IOException {
+        Path source = Files.writeString(folder.resolve("Snippet.java"), imports + snippet(page, marker));
+        String classPath = System.getProperty("java.class.path");
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-cp", classPath, source.toString());
+        assertThat(status).as("the exit status of javac").isZero();
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, Manual.class.getClassLoader());
     }
 }
