@@ -35,6 +35,7 @@ public final class Bench {
         programs.put("nodes", NodesBench::run);
         programs.put("bulk", BulkBench::run);
         programs.put("outage", OutageBench::run);
+        programs.put("broadcast", BroadcastBench::run);
         programs.put("channels", ChannelsBench::run);
         programs.put("models", ModelCheckBench::run);
         return programs;

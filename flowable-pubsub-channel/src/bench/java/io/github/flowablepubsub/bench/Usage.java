@@ -16,9 +16,21 @@ record Usage(long messages, long jvmNanos, long databaseNanos, long allocatedByt
                 parts.stream().mapToLong(Usage::allocatedBytes).sum());
     }
 
+    /** Returns the JVM's CPU time per message. */
+    double jvmMillis() {
+        return jvmNanos / 1e6 / messages;
+    }
+
+    /** Returns the database's CPU time per message. */
+    double databaseMillis() {
+        return databaseNanos / 1e6 / messages;
+    }
+
+    double cpuMillis() {
+        return jvmMillis() + databaseMillis();
+    }
+
     String perMessage() {
-        return Stats.text(
-                "%.3f + %.3f, %.0f",
-                jvmNanos / 1e6 / messages, databaseNanos / 1e6 / messages, allocatedBytes / 1e3 / messages);
+        return Stats.text("%.3f + %.3f, %.0f", jvmMillis(), databaseMillis(), allocatedBytes / 1e3 / messages);
     }
 }
