@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.Fanout.Delivery;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.Incoming;
@@ -27,7 +28,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
-import org.flowable.common.engine.impl.persistence.entity.Entity;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.api.EventRegistryEventConsumer;
 import org.flowable.eventregistry.api.EventRegistryProcessingInfo;
@@ -113,8 +113,6 @@ public class Correlator {
         }
         return found;
     }
-
-    private record Delivery(Route route, EventSubscription to) {}
 
     /**
      * The result of a search for receivers, which changes nothing.
@@ -224,9 +222,10 @@ public class Correlator {
      */
     private Outcome deliver(Found found, Runnable beforeDelivery) {
         beforeDelivery.run();
-        List<Route> left = found.unclaimed().stream()
+        Fanout fanout = new Fanout(receivers, found.deliveries());
+        List<Route> left = fanout.call(() -> found.unclaimed().stream()
                 .filter(route -> !notifyAppConsumers(route.event))
-                .toList();
+                .toList());
         boolean moved = left.size() < found.unclaimed().size();
         if (moved && !left.isEmpty()) {
             throw new FlowableException(
@@ -236,33 +235,13 @@ public class Correlator {
         } else if (!left.isEmpty()) {
             return left.get(0).noMatch();
         }
-        EventInstance last = null;
-        Set<Triggered.Receiver> triggered = new LinkedHashSet<>();
-        for (Delivery delivery : found.deliveries()) {
-            boolean sameEvent = delivery.route().event == last;
-            if (delivery.to() instanceof Entity subscription && subscription.isDeleted()) {
-                if (sameEvent) {
-                    continue; // the previous delivery ended this subscription, as at an event-based gateway
-                }
-                throw new FlowableException("Event "
-                        + delivery.route().event.getEventKey() + " of this message has no receiver any more: another"
-                        + " event of the same message took the subscription at activity "
-                        + delivery.to().getActivityId() + " away. A message reaches all its receivers or none;"
-                        + " publish its events one by one");
-            }
-            last = delivery.route().event;
-            if (delivery.route().deliver(delivery.to())) {
-                moved = true;
-                triggered.addAll(TriggeredReceivers.of(delivery.to()));
-            }
-        }
-        Receivers.updateScopesOfEndedTokens();
+        moved |= fanout.trigger();
         for (Route route :
                 found.deliveries().stream().map(Delivery::route).distinct().toList()) {
             moved |= notifyAppConsumers(route.event);
         }
         return moved
-                ? new Outcome.Delivered(new Triggered(List.copyOf(triggered)))
+                ? new Outcome.Delivered(fanout.triggered())
                 : Outcome.undelivered(Reason.UNIQUE_INSTANCE_EXISTS, "");
     }
 

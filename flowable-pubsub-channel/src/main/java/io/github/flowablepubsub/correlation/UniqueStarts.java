@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.NestedCommand;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.runtime.ProcessInstance;
 import org.flowable.engine.runtime.ProcessInstanceQuery;
@@ -78,7 +80,8 @@ final class UniqueStarts {
         String tenant = Strings.isNullOrEmpty(event.getTenantId()) ? start.getTenantId() : event.getTenantId();
         String name = Keys.indexed(receivers.definition(start, tenant) + "#" + unique.getValue());
         lock(name);
-        if (Context.getCommandContext().getAttribute(name) instanceof String started) {
+        CommandContext delivery = NestedCommand.outermost(Context.getCommandContext());
+        if (delivery.getAttribute(name) instanceof String started) {
             if (mayReceive(start, started, event)) {
                 throw new FlowableException("An event of this message has just started the unique instance " + name
                         + ", which may receive the next one later; publish them one by one");
@@ -92,7 +95,7 @@ final class UniqueStarts {
             return false;
         }
         String id = Receivers.isCase(start) ? start.getScopeDefinitionId() : start.getProcessDefinitionId();
-        Context.getCommandContext().addAttribute(name, id);
+        delivery.addAttribute(name, id);
         receivers.start(start, event, unique);
         return true;
     }

@@ -33,7 +33,8 @@ final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
 
     /** Remembers a callback for {@link #runSkippedCallbacks}, if the context belongs to an inbox transaction. */
     static void track(@Nullable CommandContext context, AfterCommit callback) {
-        if (context != null && context.getAttribute(ATTRIBUTE) instanceof InboxCommand<?> command) {
+        if (context != null
+                && NestedCommand.outermost(context).getAttribute(ATTRIBUTE) instanceof InboxCommand<?> command) {
             command.callbacks.add(callback);
         }
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -169,6 +170,21 @@ public class CaseTest {
         assertThat(lab().isPast(instance)).isTrue();
         assertThat(lab().isPast(other)).isFalse();
         assertThat(lab().cases().getVariable(instance, "text")).isEqualTo("gut");
+    }
+
+    @Test
+    public void aMessageTriggersMoreCasesThanFitIntoOneBatch() {
+        lab().server.createTopic("all");
+        lab().server.createSubscription("all-sub", "all");
+        String channel = Models.channel("all", "all-sub", "{\"cardinality\": \"all\"}", "{\"jsonField\": \"typ\"}", "");
+        lab().node.deployEvents(Map.of("all.channel", channel));
+        List<String> instances = Stream.generate(() -> lab().startCase("lieferung", "many"))
+                .limit(25)
+                .toList();
+
+        assertThat(done(publish("all", "geliefert", "many")).attempts()).isEqualTo(1);
+
+        assertThat(instances).allMatch(lab()::isPast);
     }
 
     /** No sweep helps: the case's own subscription wakes the message. */

@@ -95,6 +95,10 @@ final class Application implements JavaDelegate, StoreHook {
                 execution.getVariable("messageId", String.class),
                 execution.getVariable("label", String.class),
                 Tenants.key(execution.getVariable("receivedOrder", String.class), execution.getTenantId()));
+        if (execution.getCurrentActivityId().startsWith(Deployments.AUDIENCE)) {
+            DeliveryLedger.write(entry.ofAudience());
+            return;
+        }
         if (!keysInStep.add(entry.key())) {
             overlappingKeys.add(entry.key());
         }

@@ -13,7 +13,17 @@ import org.flowable.common.engine.impl.db.DbSqlSession;
 /** The application's table of deliveries. It is written in the delivery's transaction, so a row is a delivery that was committed. */
 final class DeliveryLedger {
     /** @param label of the content that the process received */
-    record Entry(String messageId, String label, String key) {}
+    record Entry(String messageId, String label, String key) {
+
+        /** Marks the write of one of a broadcast's further receivers, which only the check of all or none counts. */
+        Entry ofAudience() {
+            return new Entry(audienceOf(messageId), label, "");
+        }
+
+        static String audienceOf(String messageId) {
+            return "audience of " + messageId;
+        }
+    }
 
     private final Database database;
 

@@ -5,6 +5,8 @@ import io.github.flowablepubsub.lab.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.flowable.engine.repository.ProcessDefinition;
 
@@ -13,6 +15,12 @@ final class Deployments {
 
     /** A suspended process with a start event for {@link Receiver#BROADCAST}'s event. */
     private static final String RETIRED = "RETIRED";
+
+    /** The key prefix of further processes that this event starts. */
+    static final String AUDIENCE = "AUDIENCE";
+
+    /** More receivers than a delivery triggers in one batch. */
+    static final int AUDIENCE_SIZE = 24;
 
     private final List<String> lateEvents = new ArrayList<>();
 
@@ -30,6 +38,10 @@ final class Deployments {
                 node.deployProcess(file(receiver.process(receiver.name())));
             }
         }
+        // Ids grow with time and decide the order, so the step that can fail mostly runs after a whole batch.
+        node.deployProcess(file(IntStream.range(0, AUDIENCE_SIZE)
+                .mapToObj(i -> Receiver.BROADCAST.process(AUDIENCE + i))
+                .collect(Collectors.joining())));
         node.deployProcess(file(starts + Receiver.BROADCAST.process(RETIRED)));
         node.engine.getRepositoryService().suspendProcessDefinitionByKey(RETIRED);
     }

@@ -20,7 +20,7 @@ final class ModelChanges {
     /** One of those that the channel's options allow. Those that need a rare option are listed more than once. */
     List<Step> some() {
         List<Runnable> possible =
-                new ArrayList<>(List.of(this::migration, this::suspension, this::uniqueStart, this::retiredProcess));
+                new ArrayList<>(List.of(this::migration, this::suspension, this::uniqueStart, this::broadcast));
         if (!channel.afterCorrelation() && !channel.expires()) {
             possible.addAll(Collections.nCopies(channel.tenants() && channel.deduplicates() ? 6 : 1, this::lateEvent));
         }
@@ -65,8 +65,9 @@ final class ModelChanges {
         }
     }
 
-    private void retiredProcess() {
-        script.publish(script.burst(2, "announced", Fault.NONE));
+    private void broadcast() {
+        script.publish(script.burst(1, "announced", Fault.NONE));
+        script.publish(script.burst(1, "announced", Fault.FAILS_ONCE));
     }
 
     /** The tenants use the same deduplication key, and the publisher repeats a message after the deployment. */

@@ -127,6 +127,7 @@ final class OutcomeInvariant {
                         deliveries.stream()
                                 .filter(entry -> entry.messageId().equals(message.id))
                                 .toList());
+                checkAudience(message, deliveries);
                 checkUniqueStart(message, deliveries);
                 checkReason(message);
                 MessageFacts same =
@@ -151,6 +152,16 @@ final class OutcomeInvariant {
             journal.report(message.violation("was delivered with other content: " + deliveries));
         } else if (deliveries.stream().anyMatch(entry -> !entry.key().equals(message.content.key()))) {
             journal.report(message.violation("was delivered to another order or tenant: " + deliveries));
+        }
+    }
+
+    private void checkAudience(MessageFacts message, List<DeliveryLedger.Entry> all) {
+        String audience = DeliveryLedger.Entry.audienceOf(message.id);
+        long reached =
+                all.stream().filter(entry -> entry.messageId().equals(audience)).count();
+        boolean broadcast = message.content.receiver() == Receiver.BROADCAST && message.is(MessageState.DONE);
+        if (reached != (broadcast ? Deployments.AUDIENCE_SIZE : 0)) {
+            journal.report(message.violation("has " + reached + " committed writes of its further receivers"));
         }
     }
 

@@ -15,7 +15,7 @@ enum Receiver {
     BILLING("paid"),
     /** A unique start, whose instance runs until the history ends. */
     CONTRACT("signed"),
-    /** A start event that shares its event with a suspended process. Each channel broadcasts that event without a buffer. */
+    /** A start event that shares its event with a suspended process and many active ones. Each channel broadcasts that event without a buffer. */
     BROADCAST("announced"),
     /** A start event whose event is deployed during a history. */
     RETURNS("returned");

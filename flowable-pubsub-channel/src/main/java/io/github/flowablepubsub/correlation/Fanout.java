@@ -1,0 +1,124 @@
+package io.github.flowablepubsub.correlation;
+
+import com.google.common.collect.Lists;
+import io.github.flowablepubsub.store.NestedCommand;
+import io.github.flowablepubsub.store.Triggered;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.common.engine.impl.persistence.entity.Entity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Triggers the receivers of one message, in the running transaction. Flowable scans its whole entity cache several times
+ * for each receiver, so many receivers are triggered in batches, each in a {@link NestedCommand}.
+ */
+final class Fanout {
+
+    /** The most receivers that share an entity cache. */
+    private static final int BATCH = 20;
+
+    record Delivery(Route route, EventSubscription to) {}
+
+    private final Receivers receivers;
+    private final List<Delivery> deliveries;
+    private final boolean batched;
+    private final Set<Triggered.Receiver> triggered = new LinkedHashSet<>();
+
+    /** The ids of the entities that earlier batches have deleted. */
+    private final Set<String> deleted = new HashSet<>();
+
+    private @Nullable EventInstance lastEvent;
+
+    Fanout(Receivers receivers, List<Delivery> deliveries) {
+        this.receivers = receivers;
+        this.deliveries = deliveries;
+        this.batched = deliveries.size() > BATCH;
+    }
+
+    /** Runs work that may change the engine's entities. All such work before {@link #trigger} must run through this. */
+    <T> T call(Supplier<T> work) {
+        return batched ? NestedCommand.call(work, this::noteDeleted) : work.get();
+    }
+
+    private void noteDeleted(EntityCache entities) {
+        entities.getAllCachedEntities().values().stream()
+                .flatMap(ofClass -> ofClass.values().stream())
+                .map(CachedEntity::getEntity)
+                .filter(Entity::isDeleted)
+                .forEach(entity -> deleted.add(entity.getId()));
+    }
+
+    /** Returns whether any instance was triggered or started. */
+    boolean trigger() {
+        boolean moved = false;
+        for (List<Delivery> batch : Lists.partition(deliveries, BATCH)) {
+            moved |= call(() -> trigger(batch));
+        }
+        return moved;
+    }
+
+    Triggered triggered() {
+        return new Triggered(List.copyOf(triggered));
+    }
+
+    private boolean trigger(List<Delivery> batch) {
+        if (batched) {
+            batch.forEach(delivery -> reload(delivery.to()));
+        }
+        boolean moved = false;
+        for (Delivery delivery : batch) {
+            EventInstance event = delivery.route().event;
+            if (hasEnded(delivery.to())) {
+                if (event == lastEvent) {
+                    continue; // an earlier delivery ended this subscription, as at an event-based gateway
+                }
+                throw new FlowableException("Event "
+                        + event.getEventKey() + " of this message has no receiver any more: another"
+                        + " event of the same message took the subscription at activity "
+                        + delivery.to().getActivityId() + " away. A message reaches all its receivers or none;"
+                        + " publish its events one by one");
+            }
+            lastEvent = event;
+            if (delivery.route().deliver(delivery.to())) {
+                moved = true;
+                triggered.addAll(TriggeredReceivers.of(delivery.to()));
+            }
+        }
+        Receivers.updateScopesOfEndedTokens();
+        return moved;
+    }
+
+    /** Puts a receiver into a batch's cache, as the search did into its own. */
+    private void reload(EventSubscription to) {
+        if (hasEnded(to)) {
+            return;
+        }
+        if (to instanceof Entity subscription) {
+            CommandContextUtil.getEntityCache().put(subscription, true);
+        }
+        if (receivers.isSuspended(to)) {
+            throw new LostRaceException("A receiver was suspended during the delivery: "
+                    + receivers.details(to).describe());
+        }
+    }
+
+    /**
+     * Returns whether this transaction has ended the subscription. Flowable may delete one together with its execution
+     * or instance, without loading it.
+     */
+    private boolean hasEnded(EventSubscription to) {
+        return (to instanceof Entity subscription && subscription.isDeleted())
+                || deleted.contains(to.getId())
+                || deleted.contains(Receivers.execution(to))
+                || deleted.contains(Receivers.instance(to));
+    }
+}

@@ -1,0 +1,208 @@
+package io.github.flowablepubsub.store;
+
+import com.google.common.base.Throwables;
+import io.github.flowablepubsub.Internal;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.cfg.CommandExecutorImpl;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.common.engine.impl.interceptor.CommandConfig;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
+import org.flowable.common.engine.impl.interceptor.CommandContextInterceptor;
+import org.flowable.common.engine.impl.interceptor.CommandExecutor;
+import org.flowable.common.engine.impl.interceptor.CommandInterceptor;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs work in a command context of its own, but in the transaction of the running command. The work starts with an empty
+ * entity cache, and its changes are flushed when it ends.
+ *
+ * <p>A flush alone would lose what Flowable does at the end of a command, such as evaluating inclusive gateways and saving
+ * variables that were changed in place.
+ */
+@Internal
+public final class NestedCommand<T> implements Command<T>, CommandContextCloseListener {
+
+    private static final String OUTER = NestedCommand.class.getName();
+
+    /** Asks for a new command context without a transaction context, so that the outer one stays current. */
+    private static final CommandConfig OWN_CONTEXT = new CommandConfig().transactionNotSupported();
+
+    private final Supplier<T> work;
+    private final CommandContext outer = Context.getCommandContext();
+    private final DbSqlSession session = outer.getSession(DbSqlSession.class);
+    private final EntityCache entities = outer.getSession(EntityCache.class);
+    private @Nullable CommandContext nested;
+
+    private NestedCommand(Supplier<T> work) {
+        this.work = work;
+    }
+
+    /**
+     * Runs the work. The entities that the caller has loaded are detached by that. If it throws, the cache keeps the
+     * work's entities, and the caller must roll back.
+     *
+     * @param flushed sees the cache once more before it is cleared
+     */
+    public static <T> T call(Supplier<T> work, Consumer<EntityCache> flushed) {
+        return new NestedCommand<>(work).run(flushed);
+    }
+
+    /** Returns the context that lasts as long as the transaction of this one. */
+    public static CommandContext outermost(CommandContext context) {
+        return context.getAttribute(OUTER) instanceof CommandContext around ? outermost(around) : context;
+    }
+
+    private T run(Consumer<EntityCache> flushed) {
+        CommandExecutor executor = outer.getCommandExecutor();
+        CommandInterceptor opener = contextInterceptor(executor);
+        if (opener == null) {
+            return work.get(); // only slower
+        }
+        session.flush();
+        clearCaches();
+        try {
+            T result = opener.execute(OWN_CONTEXT, this, executor);
+            flushed.accept(entities);
+            clearCaches();
+            return result;
+        } catch (Unlogged wrapper) {
+            Throwables.throwIfUnchecked(wrapper.failure);
+            throw wrapper;
+        } catch (RuntimeException | Error e) {
+            clearCaches(); // the flush failed, so no activity in the cache is to blame
+            throw e;
+        } finally {
+            shareSessions(); // for the deferred listeners, which would otherwise open sessions that nobody closes
+        }
+    }
+
+    /** Skips the start of the chain, where Spring or JTA would suspend the transaction. */
+    private static @Nullable CommandInterceptor contextInterceptor(CommandExecutor executor) {
+        CommandInterceptor next = executor instanceof CommandExecutorImpl chain ? chain.getFirst() : null;
+        while (next != null && !(next instanceof CommandContextInterceptor)) {
+            next = next.getNext();
+        }
+        return next;
+    }
+
+    private void clearCaches() {
+        entities.getAllCachedEntities().clear();
+        session.getSqlSession().clearCache();
+    }
+
+    private void shareSessions() {
+        if (nested != null) {
+            nested.getSessions().put(DbSqlSession.class, session);
+            nested.getSessions().put(EntityCache.class, entities);
+        }
+    }
+
+    @Override
+    public T execute(CommandContext context) {
+        nested = context;
+        context.addAttribute(OUTER, outer);
+        context.addCloseListener(this);
+        shareSessions();
+        try {
+            return work.get();
+        } catch (RuntimeException | Error e) {
+            throw new Unlogged(e);
+        }
+    }
+
+    @Override
+    public void closing(CommandContext context) {}
+
+    @Override
+    public void afterSessionsFlush(CommandContext context) {}
+
+    @Override
+    public void closed(CommandContext context) {
+        handOver(context);
+    }
+
+    @Override
+    public void closeFailure(CommandContext context) {
+        handOver(context);
+    }
+
+    /** Keeps the shared sessions open, and defers the other listeners until the transaction's outcome is known. */
+    private void handOver(CommandContext context) {
+        context.getSessions().remove(DbSqlSession.class);
+        context.getSessions().remove(EntityCache.class);
+        List<CommandContextCloseListener> listeners = context.getCloseListeners();
+        for (int i = listeners.indexOf(this) + 1; i < listeners.size(); i++) {
+            // Flowable is iterating over this list, so its size must stay.
+            outer.addCloseListener(new Deferred(listeners.set(i, Deferred.NONE), context));
+        }
+    }
+
+    @Override
+    public Integer order() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public boolean multipleAllowed() {
+        return true;
+    }
+
+    /** Takes a failure past the nested context, so that only the outer one logs it. */
+    private static final class Unlogged extends FlowableException {
+        private static final long serialVersionUID = 1L;
+
+        private final Throwable failure;
+
+        Unlogged(Throwable failure) {
+            super(failure.toString(), failure);
+            this.failure = failure;
+            setLogged(false);
+        }
+    }
+
+    /** Reports the outer context's outcome to a listener of a nested one. */
+    private record Deferred(@Nullable CommandContextCloseListener listener, @Nullable CommandContext nested)
+            implements CommandContextCloseListener {
+
+        static final Deferred NONE = new Deferred(null, null);
+
+        @Override
+        public void closing(CommandContext outer) {}
+
+        @Override
+        public void afterSessionsFlush(CommandContext outer) {}
+
+        @Override
+        public void closed(CommandContext outer) {
+            if (listener != null) {
+                listener.closed(nested);
+            }
+        }
+
+        @Override
+        public void closeFailure(CommandContext outer) {
+            if (listener != null && nested != null) {
+                nested.resetException();
+                nested.exception(outer.getException());
+                listener.closeFailure(nested);
+            }
+        }
+
+        @Override
+        public Integer order() {
+            return listener == null ? 0 : listener.order();
+        }
+
+        @Override
+        public boolean multipleAllowed() {
+            return true;
+        }
+    }
+}
