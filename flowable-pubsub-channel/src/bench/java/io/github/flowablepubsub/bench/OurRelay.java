@@ -110,7 +110,7 @@ record OurRelay(boolean handedOver) implements Side {
                 new EventDefinitions(node.eventRegistry()),
                 new DelegateExpressions(node.eventRegistry()),
                 (channel, revision) -> "");
-        return new SweptRelay(
-                new Relay(context, capacity, new Rekeying(reader, node.store()), SWEEP_INTERVAL, channel -> false));
+        return new SweptRelay(new Relay(
+                context, capacity, new Rekeying(reader, node.store()), SWEEP_INTERVAL, channel -> false, change -> {}));
     }
 }

@@ -19,6 +19,7 @@ import org.flowable.eventsubscription.service.impl.persistence.entity.EventSubsc
 import org.flowable.eventsubscription.service.impl.persistence.entity.MessageEventSubscriptionEntity;
 import org.flowable.job.api.Job;
 import org.flowable.variable.api.event.FlowableVariableEvent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports engine changes that may wake waiting messages, after their transaction has committed. This is the engine's
@@ -36,7 +37,9 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         /** A suspended process definition was activated, or its message start event was registered. */
         DEFINITION,
         /** An instance subscribed to a plain BPMN message, was activated, or set a correlation variable. */
-        INSTANCE
+        INSTANCE,
+        /** A scan has found messages that wait although they match a subscription. */
+        MISSED
     }
 
     /**
@@ -44,8 +47,13 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
      *
      * @param id the id of the execution, definition or instance; for a subscription, its event key
      * @param configuration a subscription's correlation hash or {@link MatchKeys#ANY}; empty for other kinds
+     * @param subscriptionId the subscription, if the change is of no use to any message once that is gone
      */
-    public record Change(Kind kind, String id, String configuration) {
+    public record Change(Kind kind, String id, String configuration, @Nullable String subscriptionId) {
+        public Change(Kind kind, String id, String configuration) {
+            this(kind, id, configuration, null);
+        }
+
         Change(Kind kind, String id) {
             this(kind, id, "");
         }
@@ -86,7 +94,7 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
             if (event.getType() == FlowableEngineEventType.ENTITY_ACTIVATED) {
                 onActivated(about.getEntity());
             } else if (event.getType() == FlowableEngineEventType.CASE_ENDED) {
-                CmmnReceivers.ended(about.getEntity(), this::tellAfterCommit);
+                CmmnReceivers.ended(about.getEntity(), this::notifyAfterCommit);
             } else if (event.getType() == FlowableEngineEventType.ENTITY_DELETED) {
                 onDeleted(about.getEntity());
             } else if (about.getEntity() instanceof EventSubscriptionEntity subscription) {
@@ -97,14 +105,14 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
 
     private void onActivated(Object entity) {
         if (entity instanceof ExecutionEntity execution) {
-            tellAfterCommit(new Change(Kind.EXECUTION, execution.getId()));
-            tellAfterCommit(new Change(Kind.INSTANCE, execution.getProcessInstanceId()));
+            notifyAfterCommit(new Change(Kind.EXECUTION, execution.getId()));
+            notifyAfterCommit(new Change(Kind.INSTANCE, execution.getProcessInstanceId()));
         } else if (entity instanceof ProcessDefinitionEntity definition) {
-            tellAfterCommit(new Change(Kind.DEFINITION, definition.getId()));
+            notifyAfterCommit(new Change(Kind.DEFINITION, definition.getId()));
         }
     }
 
-    private void tellAfterCommit(Change change) {
+    private void notifyAfterCommit(Change change) {
         AfterCommit.run(() -> target.accept(change));
     }
 
@@ -117,14 +125,15 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
                 && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType())
                 && job.getExecutionId() != null
                 && Receivers.awaitsReply(job.getExecutionId())) {
-            tellAfterCommit(
+            notifyAfterCommit(
                     new Change(Kind.EXECUTION, job.getExecutionId())); // a reply may have waited for the request
         }
         if (entity instanceof ExecutionEntity instance
                 && instance.getReferenceId() != null
                 && ReferenceTypes.EVENT_PROCESS.equals(instance.getReferenceType())) {
             Receivers.startEvents(instance.getProcessDefinitionId())
-                    .forEach(event -> tellAfterCommit(new Change(Kind.SUBSCRIPTION, event, instance.getReferenceId())));
+                    .forEach(event ->
+                            notifyAfterCommit(new Change(Kind.SUBSCRIPTION, event, instance.getReferenceId())));
         }
     }
 
@@ -134,11 +143,11 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         String definition = subscription.getProcessDefinitionId();
         if (!MessageEventSubscriptionEntity.EVENT_TYPE.equals(eventKey)) {
             String configuration = Objects.requireNonNullElse(subscription.getConfiguration(), MatchKeys.ANY);
-            tellAfterCommit(new Change(Kind.SUBSCRIPTION, eventKey, configuration));
+            notifyAfterCommit(new Change(Kind.SUBSCRIPTION, eventKey, configuration, subscription.getId()));
         } else if (instance != null) {
-            tellAfterCommit(new Change(Kind.INSTANCE, instance));
+            notifyAfterCommit(new Change(Kind.INSTANCE, instance));
         } else if (definition != null) {
-            tellAfterCommit(new Change(Kind.DEFINITION, definition));
+            notifyAfterCommit(new Change(Kind.DEFINITION, definition));
         }
     }
 
@@ -149,7 +158,7 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
                 && instance.equals(variable.getExecutionId())
                 && variable.getTaskId() == null
                 && correlates.test(variable.getVariableName())) {
-            tellAfterCommit(new Change(Kind.INSTANCE, instance));
+            notifyAfterCommit(new Change(Kind.INSTANCE, instance));
         }
     }
 

@@ -13,7 +13,6 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,7 @@ final class Expiry {
             return false;
         }
         OffsetDateTime end = end();
-        boolean openedInTime = end.isAfter(Objects.requireNonNullElse(row.nextAttempt(), row.now()));
+        boolean openedInTime = end.isAfter(row.dueAt());
         Predicate<OffsetDateTime> couldGoOnAt = row.reason() == Reason.NO_MATCH ? hadReceiverAt : this::wasDeployedAt;
         return !openedInTime && (row.cleared() || !couldGoOnAt.test(end));
     }
@@ -124,10 +123,10 @@ final class Expiry {
      * that waited for the same receiver.
      */
     private @Nullable OffsetDateTime releaseFromParked() {
-        OffsetDateTime released = row.nextAttempt();
-        if (released == null || !LaneOrder.waitsForParked(channel)) {
+        if (!LaneOrder.waitsForParked(channel)) {
             return null;
         }
+        OffsetDateTime released = row.dueAt();
         OffsetDateTime expiry = session.inbox().lastExpiry(row);
         return expiry != null && expiry.isAfter(released.minus(SAME_TRANSACTION)) ? null : released;
     }

@@ -67,11 +67,15 @@ public final class LaneOrder {
     }
 
     /**
-     * Opens the rows that an operator's change has freed, in its transaction, so that the next sweep of any node finds
+     * Makes the rows due that an operator's change has freed, in its transaction, so that the next sweep of any node finds
      * them. The operator's node may have no relay. Needs no lock, because the relay holds a row back again if it must.
      */
     public static void release(InboxSession session, Lane lane, RegisteredChannel channel) {
         new LaneOrder(session, lane, channel).release();
+        Position next = session.inbox().oldest(lane, MessageState.OPEN);
+        if (next != null) {
+            session.inbox().schedule(next.id());
+        }
     }
 
     private void release() {

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.SchemaClient;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.delivery.DeliveryContext;
 import io.github.flowablepubsub.delivery.DeliveryReporter;
@@ -124,8 +125,12 @@ final class Components {
                 new CompositeFailureClassifier(settings.failureClassifier),
                 new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout),
                 new DeliveryReporter(events));
-        relay = new Relay(delivery, capacity, new Rekeying(reader, store), settings.sweepInterval, paused::contains);
-        wakeUps = new WakeUps(transactions, relay::offer, new DoubleSubscriptions(transactions, channels, events));
+        relay = new Relay(
+                delivery, capacity, new Rekeying(reader, store), settings.sweepInterval, paused::contains, this::wake);
+        // Without a relay of its own, a node leaves the rows that it opens to another node's sweep.
+        Duration handOver = settings.relayEnabled ? Duration.ZERO : settings.sweepInterval;
+        wakeUps = new WakeUps(
+                transactions, relay::offer, handOver, new DoubleSubscriptions(transactions, channels, events));
 
         // Receiving
         subscribers = new SubscriberFactory(settings.stopTimeout);
@@ -140,7 +145,7 @@ final class Components {
                         consumerPauses,
                         events,
                         scheduler,
-                        settings.databasePatience),
+                        settings.databaseTimeout),
                 new PullContext(
                         connections, subscribers, settings.stopTimeout, settings.maxSilence, settings.relayThreads),
                 relay::offer,
@@ -206,5 +211,10 @@ final class Components {
         return settings.elasticRelay
                 ? Concurrency.elastic(settings.relayThreads, pool)
                 : Concurrency.fixed(settings.relayThreads, pool);
+    }
+
+    /** Lets the relay reach the wake-ups, which are built after it. */
+    private void wake(Change change) {
+        wakeUps.committed(change);
     }
 }

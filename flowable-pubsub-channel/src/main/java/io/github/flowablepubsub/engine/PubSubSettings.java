@@ -38,7 +38,7 @@ public final class PubSubSettings extends DeprecatedSettings {
     boolean autoStart = true;
     Duration stopTimeout = Duration.ofSeconds(10);
     boolean subscriberEnabled = true;
-    Duration databasePatience = Duration.ofSeconds(30);
+    Duration databaseTimeout = Duration.ofSeconds(30);
     Duration maxSilence = Duration.ofMinutes(10);
     boolean relayEnabled = true;
     int relayThreads = 4;
@@ -168,7 +168,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the time is between 1 millisecond and 1 hour
      */
     public PubSubSettings setDatabasePatience(Duration databasePatience) {
-        this.databasePatience = inRange("subscriber.database-patience", databasePatience, "PT0.001S", "PT1H");
+        this.databaseTimeout = inRange("subscriber.database-patience", databasePatience, "PT0.001S", "PT1H");
         return this;
     }
 

@@ -49,7 +49,7 @@ final class LaneQueue {
      * Expired messages and a stale backlog get one worker at a time. Another worker joins once a visit takes longer
      * than this.
      */
-    private static final Duration BULK_PATIENCE = Duration.ofMillis(100);
+    private static final Duration SLOW_BULK_VISIT = Duration.ofMillis(100);
 
     /** A channel with fewer ready lanes than this can take the next page of its backlog. */
     static final int REFILL_BELOW = 20;
@@ -157,7 +157,7 @@ final class LaneQueue {
             } else if (left <= 0) {
                 return null;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, readyCount > 0 ? Math.min(wait, BULK_PATIENCE.toNanos()) : wait);
+            TimeUnit.NANOSECONDS.timedWait(this, readyCount > 0 ? Math.min(wait, SLOW_BULK_VISIT.toNanos()) : wait);
         }
     }
 
@@ -168,7 +168,7 @@ final class LaneQueue {
     }
 
     private synchronized @Nullable ChannelId nextChannel() {
-        boolean mayTakeBulk = bulkLane == null || System.nanoTime() - bulkSince > BULK_PATIENCE.toNanos();
+        boolean mayTakeBulk = bulkLane == null || System.nanoTime() - bulkSince > SLOW_BULK_VISIT.toNanos();
         ChannelId next = null;
         for (Map.Entry<ChannelId, ReadyLanes> lanes : ready.entrySet()) {
             int workers = working.count(lanes.getKey());
@@ -197,7 +197,14 @@ final class LaneQueue {
         } else if (emptyInARow.add(channel, 1) == STALE_AFTER && ready.containsKey(channel)) {
             ready.get(channel).demoteFresh(STALE_AFTER);
         }
-        if (visit == InboxDelivery.Visit.PROGRESS && progressed.add(channel) && needsRefill(channel)) {
+        if (visit == InboxDelivery.Visit.PROGRESS) {
+            progressed(channel);
+        }
+    }
+
+    /** Records that a row of the channel has changed, so that the next page of its due rows is worth reading. */
+    synchronized void progressed(ChannelId channel) {
+        if (progressed.add(channel) && needsRefill(channel)) {
             notifyAll();
         }
     }
@@ -228,7 +235,7 @@ final class LaneQueue {
             }
             delayed.remove();
             if (delays.remove(next.lane(), next.dueNanos())) {
-                offer(next.lane());
+                offer(next.lane(), Priority.BACKLOG);
             }
         }
     }

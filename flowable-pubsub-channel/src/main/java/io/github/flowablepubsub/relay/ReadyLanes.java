@@ -12,9 +12,9 @@ final class ReadyLanes {
     enum Priority {
         /** The lane's memory request was granted, and that memory is idle until a worker takes the lane. */
         GRANTED,
-        /** A message has just arrived, was woken, or is to be retried. */
+        /** A message has just arrived, or was woken. */
         FRESH,
-        /** A sweep found the lane in the inbox table. */
+        /** A sweep found the lane in the inbox table, or its message is to be retried. */
         BACKLOG,
         /** A waiting message has expired, or is due for its alert. */
         EXPIRY

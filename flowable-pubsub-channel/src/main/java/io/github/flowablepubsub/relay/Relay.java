@@ -3,6 +3,7 @@ package io.github.flowablepubsub.relay;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.delivery.DeliveryContext;
 import io.github.flowablepubsub.delivery.InboxDelivery;
 import io.github.flowablepubsub.delivery.MemoryWaits;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,13 +79,15 @@ public final class Relay {
      *
      * @param paused whether a channel is paused; only an optimization, because the query that claims a message enforces
      *     the pause
+     * @param wakeUps takes the subscriptions whose wake-up the sweep finds to be lost
      */
     public Relay(
             DeliveryContext context,
             NodeCapacity capacity,
             Rekeying rekeying,
             Duration sweepInterval,
-            Predicate<ChannelId> paused) {
+            Predicate<ChannelId> paused,
+            Consumer<Change> wakeUps) {
         this.context = context;
         this.capacity = capacity;
         this.sweepInterval = sweepInterval;
@@ -95,7 +99,10 @@ public final class Relay {
         this.delivery = new InboxDelivery(context, rekeying, memoryWaits, lanes::offer);
         this.sweep = new Sweep(context.transactions(), lanes, memoryWaits);
         this.missed = new MissedWakeUps(
-                context.transactions(), context.channels(), lane -> lanes.offer(lane, ReadyLanes.Priority.BACKLOG));
+                context.transactions(),
+                context.channels(),
+                lane -> lanes.offer(lane, ReadyLanes.Priority.BACKLOG),
+                wakeUps);
         this.deliveryFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
         this.sweepFailures = new FailureStreak(sweepInterval.multipliedBy(FAILING_AFTER));
     }
@@ -186,8 +193,7 @@ public final class Relay {
         }
         if (!pass.backlogs().isEmpty()) {
             // Pause first, while the workers have the page. Afterwards they would run dry.
-            TimeUnit.MILLISECONDS.sleep(
-                    (pass.offered() >= LaneQueue.REFILL_BELOW ? BUSY_PAUSE : SLOW_PAUSE).toMillis());
+            TimeUnit.MILLISECONDS.sleep((pass.found() >= LaneQueue.REFILL_BELOW ? BUSY_PAUSE : SLOW_PAUSE).toMillis());
         }
         queue.awaitRefill(pass.backlogs(), sweepInterval);
     }

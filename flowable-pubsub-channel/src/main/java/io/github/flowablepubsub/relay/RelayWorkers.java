@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class RelayWorkers {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
-    private static final Duration BASE_PAUSE = Duration.ofMillis(50);
+    private static final Duration BASE_BACKOFF = Duration.ofMillis(50);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final int CALM_INTERVALS_UNTIL_SHRINKING = 10;
 
@@ -107,7 +107,7 @@ final class RelayWorkers {
             int failed = 0;
             while (isNeeded()) {
                 Lane lane = queue.take(IDLE);
-                Duration backoff = BASE_PAUSE.multipliedBy(2L << Math.min(failed, 6));
+                Duration backoff = BASE_BACKOFF.multipliedBy(2L << Math.min(failed, 6));
                 if (lane != null && !deliver(lane, backoff)) {
                     failed++;
                     TimeUnit.MILLISECONDS.sleep(backoff.toMillis());

@@ -45,6 +45,7 @@ final class Sweep {
     private final InboxTransactions transactions;
     private final LaneQueue lanes;
     private final MemoryWaits memoryWaits;
+    private final UnscheduledRows unscheduled;
 
     /**
      * The due time from which each channel's rows are searched, which skips dead index entries that are slow to read on
@@ -53,22 +54,23 @@ final class Sweep {
     private final Map<ChannelId, OffsetDateTime> searchFrom = new HashMap<>();
 
     private @Nullable OffsetDateTime lastWholePass;
-    /** The last order key of each channel that {@link #nextLanes} offered, where the next pass continues. */
+    /** The last order key of each channel that {@link #nextLanes} returned, where the next pass continues. */
     private final Map<ChannelId, String> lastVisited = new HashMap<>();
 
     Sweep(InboxTransactions transactions, LaneQueue lanes, MemoryWaits memoryWaits) {
         this.memoryWaits = memoryWaits;
         this.transactions = transactions;
         this.lanes = lanes;
+        this.unscheduled = new UnscheduledRows(transactions);
     }
 
     /**
      * The result of one pass.
      *
      * @param backlogs the channels that returned a full page of due rows
-     * @param offered the number of lanes that were newly added to the queue
+     * @param found the number of lanes that were newly added to the queue, and of rows that were unscheduled
      */
-    record Pass(Set<ChannelId> backlogs, int offered) {}
+    record Pass(Set<ChannelId> backlogs, int found) {}
 
     /**
      * Makes one pass over these channels, and offers the lanes that have due rows.
@@ -83,7 +85,7 @@ final class Sweep {
         // Skip lanes that wait for memory: the grant offers them. Only the whole pass visits them, to check that they
         // still need the memory.
         Predicate<Lane> skipped = lane -> !whole && memoryWaits.contains(lane);
-        int offered = 0;
+        int found = 0;
         List<DueFrom> all = channels.stream()
                 .map(id -> new DueFrom(id, whole ? BEGINNING : searchFrom.getOrDefault(id, BEGINNING)))
                 .toList();
@@ -92,29 +94,43 @@ final class Sweep {
                     transactions.call(session -> session.inbox().due(some, PAGE)).stream()
                             .collect(Collectors.groupingBy(DueRow::state));
             List<DueRow> waiting = rows.getOrDefault(MessageState.WAITING, List.of());
-            offered += openExpired(waiting);
+            found += openExpired(waiting);
             Multiset<ChannelId> expired = HashMultiset.create(
                     Lists.transform(waiting, row -> row.lane().channel()));
             Map<ChannelId, List<DueRow>> open = rows.getOrDefault(MessageState.OPEN, List.of()).stream()
                     .collect(Collectors.groupingBy(row -> row.lane().channel()));
-            Set<String> toWalk = whole ? withOpenRows(some) : Set.of();
+            Set<String> toScan = whole ? withOpenRows(some) : Set.of();
             for (DueFrom channel : some) {
                 List<DueRow> page = open.getOrDefault(channel.channel(), List.of());
                 if (whole && lastWholePass != null) {
                     searchFrom.put(channel.channel(), oldest(page, lastWholePass));
                 }
-                offered += offer(page, Priority.BACKLOG, skipped);
-                boolean full = page.size() == PAGE;
-                if (full || toWalk.contains(channel.channel().key())) {
-                    offered += nextLanes(channel.channel(), skipped);
+                if (toScan.contains(channel.channel().key())) {
+                    unscheduled.startScan(channel.channel());
                 }
+                found += offerOpen(channel.channel(), page, skipped);
+                boolean full = page.size() == PAGE;
                 if (full || expired.count(channel.channel()) == PAGE) {
                     backlogs.add(channel.channel());
                 }
             }
         }
         lastWholePass = begin;
-        return new Pass(backlogs, offered);
+        return new Pass(backlogs, found);
+    }
+
+    /** Offers the lanes of a page of due open rows, and those that the page cannot show. Returns the count for {@link Pass}. */
+    private int offerOpen(ChannelId channel, List<DueRow> page, Predicate<Lane> skipped) {
+        Set<Long> behindBackoff = unscheduled.unschedule(page);
+        List<DueRow> due =
+                page.stream().filter(row -> !behindBackoff.contains(row.id())).toList();
+        int found = behindBackoff.size() + offer(due, Priority.BACKLOG, skipped);
+        if (!behindBackoff.isEmpty()) {
+            lanes.progressed(channel);
+        } else if (page.size() == PAGE) {
+            found += offerBacklog(nextLanes(channel), skipped);
+        }
+        return found + offerBacklog(unscheduled.nextAbandoned(channel), lane -> false);
     }
 
     /**
@@ -161,12 +177,18 @@ final class Sweep {
         return (int) due.stream().filter(lane -> lanes.offer(lane, priority)).count();
     }
 
+    private int offerBacklog(Collection<Lane> some, Predicate<Lane> skipped) {
+        return (int) some.stream()
+                .filter(lane -> !skipped.test(lane) && lanes.offer(lane, Priority.BACKLOG))
+                .count();
+    }
+
     /**
-     * Offers a channel's next lanes in key order, whether or not they are due. Messages behind a failing one may fill
+     * Returns a channel's next lanes in key order, whether or not they are due. The messages of one slow key may fill
      * the whole page of due rows, and must not hide other lanes.
      */
-    private int nextLanes(ChannelId channel, Predicate<Lane> skipped) {
-        Set<Lane> walked = transactions.call(session -> {
+    private Set<Lane> nextLanes(ChannelId channel) {
+        return transactions.call(session -> {
             Set<Lane> next = new LinkedHashSet<>();
             String key = lastVisited.getOrDefault(channel, "");
             for (int step = 0; step < WALK && key != null; step++) {
@@ -178,8 +200,5 @@ final class Sweep {
             lastVisited.put(channel, key == null ? "" : key);
             return next;
         });
-        return (int) walked.stream()
-                .filter(lane -> !skipped.test(lane) && lanes.offer(lane, Priority.BACKLOG))
-                .count();
     }
 }

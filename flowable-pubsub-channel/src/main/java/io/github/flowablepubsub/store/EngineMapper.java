@@ -37,13 +37,21 @@ public interface EngineMapper {
     List<String> startedBy(InboxMessage message);
 
     /**
-     * Finds the match keys of these executions' subscriptions. A subscription without correlation has the configuration
-     * {@code *}.
+     * A match key, and a subscription that has it. One without correlation has the configuration {@code *}.
+     *
+     * @param subscriptionId null if it is not known, or if the subscription outlasts its messages as a start event's does
      */
-    List<MatchKey> subscribed(Collection<String> executionIds);
+    record Subscribed(String eventKey, String configuration, @Nullable String subscriptionId) {
+        public MatchKey key() {
+            return new MatchKey(eventKey, configuration);
+        }
+    }
 
-    /** Finds the match keys of the start event subscriptions of these process definitions. */
-    List<MatchKey> subscribedStarts(Collection<String> definitionIds);
+    /** Finds the subscriptions of these executions. */
+    List<Subscribed> subscribed(Collection<String> executionIds);
+
+    /** Finds the start event subscriptions of these process definitions. */
+    List<Subscribed> subscribedStarts(Collection<String> definitionIds);
 
     /**
      * Returns the time of the latest event or channel deployment, by the deploying node's clock; null if there is none.
@@ -67,17 +75,18 @@ public interface EngineMapper {
             String type,
             @Nullable String text,
             @Nullable Long number,
-            @Nullable Double decimal) {
-        public MatchKey awaiting() {
+            @Nullable Double decimal,
+            String subscriptionId) {
+        public Subscribed awaiting() {
             VariableValue value = new VariableValue(type, text, number, decimal);
-            return new MatchKey(messageName, MatchKeys.ofVariable(processDefinitionKey, name, value));
+            return new Subscribed(messageName, MatchKeys.ofVariable(processDefinitionKey, name, value), subscriptionId);
         }
     }
 
     /** A message start event. */
     record Start(String messageName, String processDefinitionKey) {
-        public MatchKey awaiting() {
-            return new MatchKey(messageName, MatchKeys.ofStart(processDefinitionKey));
+        public Subscribed awaiting() {
+            return new Subscribed(messageName, MatchKeys.ofStart(processDefinitionKey), null);
         }
     }
 
@@ -107,8 +116,11 @@ public interface EngineMapper {
     /** Finds message start events of these process definitions. */
     List<Start> startsOf(Collection<String> definitionIds);
 
-    /** Returns the given match key configurations that an inbox row with this BPMN message name waits for. */
-    List<String> awaited(String messageName, Collection<String> configurations);
+    /**
+     * Returns the given match key configurations that inbox rows with this event key or BPMN message name wait for:
+     * once for each row, up to the limit.
+     */
+    List<String> awaited(String messageName, Collection<String> configurations, int limit);
 
     /** Returns the last id of the next page of message subscriptions; null if there are none beyond {@code after}. */
     @Nullable

@@ -131,6 +131,23 @@ public interface InboxMapper {
     @Nullable
     String nextOrderKey(ChannelId channel, String after);
 
+    // ---- open rows behind one in backoff. They are unscheduled: they have no next attempt, and are never due
+
+    /** Returns the given rows that are open and due, although the oldest open row of their lane is not due yet. */
+    List<Long> behindBackoff(Collection<Long> ids);
+
+    /** Removes the next attempt of open rows. The caller must have locked them and their lanes. */
+    int unschedule(Collection<Long> ids);
+
+    /** Makes a row due now if it is open and unscheduled. */
+    int schedule(long id);
+
+    /** A lane with the number of its open rows on a page, and of those that have a next attempt. */
+    record OpenLane(String orderKey, Long rows, Long scheduled) {}
+
+    /** Reads a page of a channel's open rows, from the first order key beyond {@code after}, and returns their lanes. */
+    List<OpenLane> openLanes(ChannelId channel, String after, int limit);
+
     // ---- claiming and changing the next message of a lane
 
     /** Returns the given order keys whose lane has a lock row. */
@@ -240,6 +257,8 @@ public interface InboxMapper {
      */
     List<WaitingRow> waitingFor(String eventKey, String configuration, long after, int limit);
 
+    int countOpen(Collection<Long> ids);
+
     /** Locks the given rows that are in this state, in id order. Skips those that are locked elsewhere. */
     List<Long> lock(MessageState state, Collection<Long> ids);
 
@@ -302,10 +321,10 @@ public interface InboxMapper {
     List<WaitingRow> waitingWithoutReason(int limit);
 
     /**
-     * Finds the {@code NO_MATCH} rows in an id range that have a matching subscription. Their wake-up was lost in a
-     * crash.
+     * Finds subscriptions that match {@code NO_MATCH} rows in an id range, one for each match key and tenant. Their
+     * wake-up may have been lost in a crash.
      */
-    List<WaitingRow> missedWakeUps(long after, long end);
+    List<EngineMapper.Subscribed> missedWakeUps(long after, long end);
 
     /** Finds the {@code NO_EVENT_DEFINITION} rows in an id range whose event is now deployed. */
     List<WaitingRow> defined(long after, long end);

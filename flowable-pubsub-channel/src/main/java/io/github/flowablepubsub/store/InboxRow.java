@@ -122,9 +122,14 @@ public record InboxRow(
         return Objects.requireNonNull(whole, "The row was deleted").incoming(messageId, orderingKey, publishedAt);
     }
 
-    /** Returns the start of the message's time to live: its receipt, or the time when an operator reopened it. */
+    /** Returns the start of the message's time to live: its receipt, or when it became due after a repair or a backoff. */
     public OffsetDateTime waitsFrom() {
-        return !isNewOrReopened() || reason == Reason.HELD_BACK || nextAttempt == null ? receivedAt : nextAttempt;
+        return !isNewOrReopened() || reason == Reason.HELD_BACK ? receivedAt : dueAt();
+    }
+
+    /** Returns when the row is due. One that stood behind a row in backoff has no time of its own, and is due now. */
+    public OffsetDateTime dueAt() {
+        return Objects.requireNonNullElse(nextAttempt, now);
     }
 
     /**
@@ -151,7 +156,7 @@ public record InboxRow(
 
     /** Returns the time until the row is due, by the database's clock; zero or negative if it is due. */
     public Duration untilDue() {
-        return nextAttempt == null ? Duration.ZERO : Duration.between(now, nextAttempt);
+        return Duration.between(now, dueAt());
     }
 
     /**

@@ -3,14 +3,15 @@ package io.github.flowablepubsub.wakeup;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.github.flowablepubsub.store.EngineMapper.MatchKey;
 import io.github.flowablepubsub.store.EngineMapper.Start;
+import io.github.flowablepubsub.store.EngineMapper.Subscribed;
 import io.github.flowablepubsub.store.EngineMapper.Variable;
 import io.github.flowablepubsub.store.InboxTransactions;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +43,10 @@ final class BpmnMessageReceivers {
     }
 
     /**
-     * Returns the match keys that rows wait for and that the message subscriptions of these process instances can
-     * receive.
+     * Returns the message subscriptions of these process instances that rows may wait for.
      */
-    Set<MatchKey> ofInstances(Collection<String> instances) {
-        Set<MatchKey> found = new LinkedHashSet<>();
+    Set<Subscribed> ofInstances(Collection<String> instances) {
+        Set<Subscribed> found = new LinkedHashSet<>();
         for (List<String> some : Iterables.partition(instances, INSTANCES)) {
             found.addAll(awaited(transactions.call(session -> session.engine().variables(some))));
         }
@@ -54,30 +54,29 @@ final class BpmnMessageReceivers {
     }
 
     /**
-     * Returns the match keys that rows wait for and that the message start events of these process definitions can
-     * receive.
+     * Returns the message start events of these process definitions that rows may wait for.
      */
-    Set<MatchKey> ofStarts(Collection<String> definitionIds) {
+    Set<Subscribed> ofStarts(Collection<String> definitionIds) {
         return definitionIds.isEmpty()
                 ? Set.of()
                 : starts(transactions.call(session -> session.engine().startsOf(definitionIds)));
     }
 
     /**
-     * Scans the next page of all message subscriptions, and returns their match keys that rows wait for. Returns null
+     * Scans the next page of all message subscriptions, and returns those that rows may wait for. Returns null
      * after the last page; the next call starts over. For the sweep thread only.
      *
      * @param variables the names of the process variables that channels correlate by
      */
     @Nullable
-    Set<MatchKey> nextPage(Collection<String> variables) {
+    Set<Subscribed> nextPage(Collection<String> variables) {
         String from = after;
         String end = transactions.call(session -> session.engine().messagePageEnd(from, PAGE));
         after = end == null ? BEGIN : end;
         if (end == null) {
             return null;
         }
-        Set<MatchKey> found = new LinkedHashSet<>(
+        Set<Subscribed> found = new LinkedHashSet<>(
                 awaited(transactions.call(session -> session.engine().variablesWithin(from, end, variables))));
         found.addAll(starts(transactions.call(session -> session.engine().startsWithin(from, end))));
         return found;
@@ -88,29 +87,33 @@ final class BpmnMessageReceivers {
         return !after.equals(BEGIN);
     }
 
-    private Set<MatchKey> starts(List<Start> starts) {
+    private Set<Subscribed> starts(List<Start> starts) {
         return withRows(starts.stream().map(Start::awaiting).toList());
     }
 
-    private Set<MatchKey> awaited(List<Variable> variables) {
+    private Set<Subscribed> awaited(List<Variable> variables) {
         return withRows(variables.stream().map(Variable::awaiting).toList());
     }
 
     /**
-     * Returns the candidates that at least one inbox row waits for; works for the match keys of events too. Few remain,
-     * because an instance has many variables, and most instances subscribe before their message arrives.
+     * Returns the candidates that an inbox row may wait for; works for event subscriptions too. Few remain, because an
+     * instance has many variables, and most instances subscribe before their message arrives.
      */
-    Set<MatchKey> withRows(List<MatchKey> candidates) {
+    Set<Subscribed> withRows(List<Subscribed> candidates) {
         SetMultimap<String, String> byMessage = LinkedHashMultimap.create();
         candidates.forEach(one -> byMessage.put(one.eventKey(), one.configuration()));
-        Set<MatchKey> found = new LinkedHashSet<>();
-        byMessage.asMap().forEach((name, configurations) -> {
-            for (List<String> some : Iterables.partition(configurations, KEYS)) {
-                transactions
-                        .call(session -> session.engine().awaited(name, some))
-                        .forEach(configuration -> found.add(new MatchKey(name, configuration)));
-            }
-        });
-        return found;
+        SetMultimap<String, String> awaited = LinkedHashMultimap.create();
+        byMessage.asMap().forEach((name, configurations) -> Iterables.partition(configurations, KEYS)
+                .forEach(some -> awaited.putAll(name, mayBeAwaited(name, some))));
+        return candidates.stream()
+                .filter(one -> awaited.containsEntry(one.eventKey(), one.configuration()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Reads no more rows than there are configurations, because thousands may wait for one. If it finds that many, all count. */
+    private List<String> mayBeAwaited(String name, List<String> configurations) {
+        List<String> found =
+                transactions.call(session -> session.engine().awaited(name, configurations, configurations.size()));
+        return found.size() < configurations.size() ? found : configurations;
     }
 }

@@ -65,15 +65,15 @@ public final class DoubleSubscriptions {
      *
      * @throws RuntimeException if the database is unavailable; the caller should retry
      */
-    void look(List<MatchKey> subscriptions) {
+    void check(List<MatchKey> subscriptions) {
         subscriptions.stream()
                 .filter(subscription -> !subscription.configuration().equals(MatchKeys.ANY))
                 .collect(Collectors.groupingBy(
                         MatchKey::eventKey, Collectors.mapping(MatchKey::configuration, Collectors.toSet())))
-                .forEach(this::look);
+                .forEach(this::check);
     }
 
-    private void look(String eventKey, Set<String> configurations) {
+    private void check(String eventKey, Set<String> configurations) {
         try {
             Set<Cardinality> cardinalities = channels.all().stream()
                     .map(RegisteredChannel::config)
@@ -85,21 +85,21 @@ public final class DoubleSubscriptions {
                 boolean one = cardinalities.contains(Cardinality.ONE);
                 transactions
                         .call(session -> session.engine().shared(eventKey, configurations))
-                        .forEach(configuration -> look(eventKey, configuration, one));
+                        .forEach(configuration -> check(eventKey, configuration, one));
             }
         } catch (RuntimeException e) {
             if (DatabaseFailures.isDatabasesFault(e)) {
                 throw e;
             }
             log.warn(
-                    "Can't look whether another subscription has the same event {} and correlation; a second one would not"
+                    "Can't check whether another subscription has the same event {} and correlation; a second one would not"
                             + " be reported: {}",
                     Texts.printable(eventKey),
                     DatabaseFailures.summary(e));
         }
     }
 
-    private void look(String eventKey, String configuration, boolean one) {
+    private void check(String eventKey, String configuration, boolean one) {
         transactions.call(session -> session.engine().twins(eventKey, configuration, MAX_TWINS)).stream()
                 .filter(twin -> twin.eventKey().equals(eventKey)) // the column's collation may ignore case
                 .collect(Collectors.groupingBy(twin ->

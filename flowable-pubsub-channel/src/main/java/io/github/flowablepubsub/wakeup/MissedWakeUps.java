@@ -2,21 +2,25 @@ package io.github.flowablepubsub.wakeup;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
+import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.store.EngineMapper.MatchKey;
+import io.github.flowablepubsub.store.EngineMapper.Subscribed;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxMapper.WaitingRow;
 import io.github.flowablepubsub.store.InboxTransactions;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,7 @@ public final class MissedWakeUps {
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
     private final Consumer<Lane> relay;
+    private final Consumer<Change> wakeUps;
 
     /** The id of the last scanned row for each waiting reason; 0 while no scan is in progress. */
     private final Map<Reason, Long> walks = new EnumMap<>(
@@ -46,10 +51,12 @@ public final class MissedWakeUps {
     /** The latest event deployment at the start of the scan that is in progress. */
     private @Nullable Instant deploymentInScan;
 
-    public MissedWakeUps(InboxTransactions transactions, ChannelRegistry channels, Consumer<Lane> relay) {
+    public MissedWakeUps(
+            InboxTransactions transactions, ChannelRegistry channels, Consumer<Lane> relay, Consumer<Change> wakeUps) {
         this.transactions = transactions;
         this.channels = channels;
         this.relay = relay;
+        this.wakeUps = wakeUps;
         this.messages = new BpmnMessageReceivers(transactions);
     }
 
@@ -77,32 +84,35 @@ public final class MissedWakeUps {
      * scan is complete. A page that fails is scanned again.
      */
     private long scanPage(Reason reason, long after) {
-        Page page = transactions.call(session -> {
-            Long end = session.inbox().waitingPageEnd(reason, after, PAGE);
-            return end == null ? new Page(0, List.of()) : new Page(end, mayGoOn(session.inbox(), reason, after, end));
-        });
-        if (reason == Reason.HELD_BACK) {
-            release(page.rows());
-        } else if (reason != Reason.NO_EVENT_DEFINITION) {
-            open(page.rows());
-        } else if (open(page.rows()) < page.rows().size()) {
-            deploymentInScan = scannedDeployment; // a row was locked, so another scan must follow
-        } else if (page.end() == 0) {
-            scannedDeployment = deploymentInScan;
+        Long end = transactions.call(session -> session.inbox().waitingPageEnd(reason, after, PAGE));
+        if (end == null) {
+            if (reason == Reason.NO_EVENT_DEFINITION) {
+                scannedDeployment = deploymentInScan;
+            }
+            return 0;
         }
-        return page.end();
+        switch (reason) {
+            case NO_MATCH -> wake(read(inbox -> inbox.missedWakeUps(after, end)));
+            case NO_EVENT_DEFINITION -> openDefined(read(inbox -> inbox.defined(after, end)));
+            case SUSPENDED -> open(read(inbox -> inbox.activated(after, end)));
+            default -> release(read(inbox -> inbox.heldBackByNothing(after, end)));
+        }
+        return end;
     }
 
-    private record Page(long end, List<WaitingRow> rows) {}
+    private <T> List<T> read(Function<InboxMapper, List<T>> query) {
+        return transactions.call(session -> query.apply(session.inbox()));
+    }
 
-    /** Returns the rows of a page that may no longer need to wait. */
-    private static List<WaitingRow> mayGoOn(InboxMapper inbox, Reason reason, long after, long end) {
-        return switch (reason) {
-            case NO_MATCH -> inbox.missedWakeUps(after, end);
-            case NO_EVENT_DEFINITION -> inbox.defined(after, end);
-            case SUSPENDED -> inbox.activated(after, end);
-            default -> inbox.heldBackByNothing(after, end);
-        };
+    private void wake(Collection<Subscribed> subscriptions) {
+        subscriptions.forEach(one ->
+                wakeUps.accept(new Change(Kind.MISSED, one.eventKey(), one.configuration(), one.subscriptionId())));
+    }
+
+    private void openDefined(List<WaitingRow> rows) {
+        if (open(rows) < rows.size()) {
+            deploymentInScan = scannedDeployment; // a row was locked, so another scan must follow
+        }
     }
 
     /**
@@ -149,10 +159,9 @@ public final class MissedWakeUps {
      */
     private void bpmnMessages() {
         Set<String> variables = channels.correlationVariables();
-        Set<MatchKey> page = variables.isEmpty() ? null : messages.nextPage(variables);
+        Set<Subscribed> page = variables.isEmpty() ? null : messages.nextPage(variables);
         if (page != null) {
-            page.forEach(awaiting -> open(transactions.call(
-                    session -> session.inbox().waitingFor(awaiting.eventKey(), awaiting.configuration(), 0, PAGE))));
+            wake(page);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.wakeup;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
@@ -8,14 +7,16 @@ import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.EngineMapper.MatchKey;
-import io.github.flowablepubsub.store.InboxMapper.WaitingRow;
+import io.github.flowablepubsub.store.EngineMapper.Subscribed;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MatchKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -32,28 +33,38 @@ public final class WakeUps {
 
     private static final Logger log = LoggerFactory.getLogger(WakeUps.class);
 
-    /** The maximum number of queued changes, of a few hundred bytes each. Further ones are left to the sweep. */
+    /** The maximum number of queued changes, and of unfinished wake-ups, of a few hundred bytes each. Further ones are left to the sweep. */
     private static final int CAPACITY = 100_000;
 
     private static final int MAX_BATCH = 200;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
-    private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(50);
 
     private final InboxTransactions transactions;
     private final Consumer<Collection<Lane>> relay;
+    private final Duration handOver;
     private final BpmnMessageReceivers receivers;
     private final DoubleSubscriptions doubles;
     private final LinkedBlockingQueue<Change> changes = new LinkedBlockingQueue<>(CAPACITY);
+
+    /** The wake-ups that have not opened all their rows yet, by their next check. */
+    private final PriorityQueue<WakeUp> unfinished =
+            new PriorityQueue<>((a, b) -> Long.signum(a.nextCheck() - b.nextCheck()));
 
     /**
      * Creates the wake-up queue, without starting a thread.
      *
      * @param relay receives the lanes of opened rows, and delivers from them on other threads
+     * @param handOver how long an opened row may take to reach a relay
      * @param doubles checks each new subscription for duplicates after its messages were woken
      */
-    public WakeUps(InboxTransactions transactions, Consumer<Collection<Lane>> relay, DoubleSubscriptions doubles) {
+    public WakeUps(
+            InboxTransactions transactions,
+            Consumer<Collection<Lane>> relay,
+            Duration handOver,
+            DoubleSubscriptions doubles) {
         this.transactions = transactions;
         this.relay = relay;
+        this.handOver = handOver;
         this.receivers = new BpmnMessageReceivers(transactions);
         this.doubles = doubles;
     }
@@ -65,23 +76,45 @@ public final class WakeUps {
         }
     }
 
-    /** Blocks until changes are queued, and opens the rows that wait for them. Only one thread may call it. */
+    /**
+     * Blocks until changes are queued or a wake-up is to be continued, and opens the rows that wait for them. Only one
+     * thread may call it.
+     */
     public void awaitAndWake() throws InterruptedException {
-        List<Change> batch = new ArrayList<>();
-        batch.add(changes.take());
-        changes.drainTo(batch, MAX_BATCH);
-        wake(new LinkedHashSet<>(batch));
+        WakeUp next = unfinished.peek();
+        Change first = next == null
+                ? changes.take()
+                : changes.poll(next.nextCheck() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        if (first != null) {
+            Set<Change> batch = new LinkedHashSet<>(List.of(first));
+            changes.drainTo(batch, MAX_BATCH);
+            wake(batch);
+        }
+        long now = System.nanoTime();
+        while (!unfinished.isEmpty() && unfinished.element().nextCheck() - now <= 0) {
+            proceed(unfinished.remove());
+        }
+    }
+
+    private void proceed(WakeUp wakeUp) throws InterruptedException {
+        try {
+            if (wakeUp.proceed()) {
+                unfinished.add(wakeUp);
+            }
+        } catch (RuntimeException | Error e) {
+            if (pausesForRetry(e, 1)) {
+                wakeUp.checkAfter(Duration.ZERO);
+                unfinished.add(wakeUp);
+            }
+        }
     }
 
     private void wake(Set<Change> batch) throws InterruptedException {
         try {
-            List<MatchKey> created = batch.stream()
-                    .filter(change -> change.kind() == Kind.SUBSCRIPTION)
-                    .map(change -> new MatchKey(change.id(), change.configuration()))
-                    .toList();
+            List<Subscribed> created = subscriptions(batch, Kind.SUBSCRIPTION);
             List<String> executions = ids(batch, Kind.EXECUTION);
             List<String> definitions = ids(batch, Kind.DEFINITION);
-            Set<MatchKey> subscriptions = new LinkedHashSet<>(created);
+            Set<Subscribed> subscriptions = new LinkedHashSet<>(created);
             if (!executions.isEmpty()) {
                 subscriptions.addAll(
                         transactions.call(session -> session.engine().subscribed(executions)));
@@ -91,20 +124,28 @@ public final class WakeUps {
                         transactions.call(session -> session.engine().subscribedStarts(definitions)));
             }
             wakeFor(subscriptions);
-            receivers.ofInstances(ids(batch, Kind.INSTANCE)).forEach(this::wake);
-            receivers.ofStarts(definitions).forEach(this::wake);
-            doubles.look(created);
+            start(receivers.ofInstances(ids(batch, Kind.INSTANCE)));
+            start(receivers.ofStarts(definitions));
+            start(subscriptions(batch, Kind.MISSED));
+            doubles.check(created.stream().map(Subscribed::key).toList());
         } catch (RuntimeException | Error e) {
-            log.warn(
-                    "Can't look for messages that wait for {} new or activated subscriptions now: {}",
-                    batch.size(),
-                    DatabaseFailures.summary(e));
-            // Retry only database failures. Any other failure would recur, so its wake-ups are left to the sweep.
-            if (DatabaseFailures.isDatabasesFault(e)) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE.toMillis());
+            if (pausesForRetry(e, batch.size())) {
                 batch.forEach(this::committed);
             }
         }
+    }
+
+    /** Logs a failure, and pauses if it is the database's. Any other would recur, so its wake-ups are left to the sweep. */
+    private static boolean pausesForRetry(Throwable failure, int subscriptions) throws InterruptedException {
+        log.warn(
+                "Can't look for messages that wait for {} new or activated subscriptions now: {}",
+                subscriptions,
+                DatabaseFailures.summary(failure));
+        boolean retry = DatabaseFailures.isDatabasesFault(failure);
+        if (retry) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE.toMillis());
+        }
+        return retry;
     }
 
     private static List<String> ids(Set<Change> batch, Kind kind) {
@@ -114,43 +155,44 @@ public final class WakeUps {
                 .toList();
     }
 
-    /**
-     * Opens the rows that wait for these subscriptions. Most subscriptions have none, so those with correlation values
-     * are filtered in bulk first.
-     */
-    private void wakeFor(Set<MatchKey> subscriptions) {
-        receivers
-                .withRows(subscriptions.stream()
-                        .filter(subscription -> !subscription.configuration().equals(MatchKeys.ANY))
-                        .toList())
-                .forEach(this::wake);
-        for (MatchKey subscription : subscriptions) {
-            if (subscription.configuration().equals(MatchKeys.ANY)) {
-                wake(subscription);
-                wake(new MatchKey(subscription.eventKey(), MatchKeys.ANY_INSTANCE));
-            }
-        }
+    private static List<Subscribed> subscriptions(Set<Change> batch, Kind kind) {
+        return batch.stream()
+                .filter(change -> change.kind() == kind)
+                .map(change -> new Subscribed(change.id(), change.configuration(), change.subscriptionId()))
+                .toList();
     }
 
     /**
-     * Opens the rows that wait for a match key, and offers their lanes. It pages by id, so that a row that returns to
-     * waiting is not opened over and over.
+     * Opens the rows that wait for these event subscriptions. Most have none, so those with correlation values are
+     * filtered in bulk first.
      */
-    private void wake(MatchKey awaiting) {
-        long after = 0;
-        List<WaitingRow> rows;
-        do {
-            long from = after;
-            rows = transactions.call(session ->
-                    session.inbox().waitingFor(awaiting.eventKey(), awaiting.configuration(), from, MAX_BATCH));
-            List<Long> ids = new ArrayList<>(rows.stream().map(WaitingRow::id).toList());
-            ids.removeAll(transactions.call(session -> session.inbox().openUnlocked(ids)));
-            if (!ids.isEmpty()) { // retry locked rows: a duplicate count may be updating them
-                Uninterruptibles.sleepUninterruptibly(LOCKED_ELSEWHERE);
-                transactions.call(session -> session.inbox().openUnlocked(ids));
+    private void wakeFor(Set<Subscribed> subscriptions) {
+        List<Subscribed> uncorrelated = new ArrayList<>();
+        List<Subscribed> correlated = new ArrayList<>();
+        for (Subscribed one : subscriptions) {
+            if (one.configuration().equals(MatchKeys.ANY)) {
+                uncorrelated.add(one);
+                uncorrelated.add(new Subscribed(one.eventKey(), MatchKeys.ANY_INSTANCE, one.subscriptionId()));
+            } else {
+                correlated.add(one);
             }
-            relay.accept(rows.stream().map(WaitingRow::lane).distinct().toList());
-            after = rows.isEmpty() ? after : rows.get(rows.size() - 1).id();
-        } while (rows.size() == MAX_BATCH);
+        }
+        start(receivers.withRows(correlated));
+        start(uncorrelated);
+    }
+
+    /** Starts a wake-up for each subscription, unless an earlier one has opened the last row of its match key. */
+    private void start(Collection<Subscribed> subscriptions) {
+        Set<MatchKey> exhausted = new HashSet<>();
+        for (Subscribed subscription : subscriptions) {
+            if (!exhausted.contains(subscription.key())) {
+                WakeUp wakeUp = new WakeUp(transactions, relay, handOver, subscription);
+                if (!wakeUp.openBatch()) {
+                    exhausted.add(subscription.key());
+                } else if (unfinished.size() < CAPACITY) {
+                    unfinished.add(wakeUp);
+                }
+            }
+        }
     }
 }

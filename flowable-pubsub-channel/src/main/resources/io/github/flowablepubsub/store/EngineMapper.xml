@@ -61,14 +61,14 @@
         order by ID_ limit 5
     </select>
 
-    <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$MatchKey" flushCache="true">
-        select distinct EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_
+    <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
+        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, ID_
         from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ is not null and EXECUTION_ID_ in
         <foreach collection="executionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
     </select>
 
-    <select id="subscribedStarts" resultType="io.github.flowablepubsub.store.EngineMapper$MatchKey" flushCache="true">
-        select distinct EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_
+    <select id="subscribedStarts" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
+        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, ID_
         from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ is not null and EXECUTION_ID_ is null
             and PROC_DEF_ID_ in
         <foreach collection="definitionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
@@ -102,7 +102,7 @@
     </select>
 
     <select id="variables" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
-        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
+        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_, s.ID_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
         <include refid="executionAndDefinition"/>
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
@@ -121,9 +121,10 @@
     </select>
 
     <select id="awaited" resultType="string" flushCache="true">
-        select distinct CONFIGURATION_ from ${prefix}FLW_PUBSUB_MATCH_KEY
+        select CONFIGURATION_ from ${prefix}FLW_PUBSUB_MATCH_KEY
         where EVENT_KEY_ = #{messageName} and CONFIGURATION_ in
         <foreach collection="configurations" item="c" open="(" separator="," close=")">#{c}</foreach>
+        order by EVENT_KEY_, CONFIGURATION_ limit #{limit}
     </select>
 
     <select id="messagePageEnd" resultType="string" flushCache="true">
@@ -133,7 +134,7 @@
     </select>
 
     <select id="variablesWithin" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
-        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_
+        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_, s.ID_
         from ${prefix}ACT_RU_EVENT_SUBSCR s
         <include refid="executionAndDefinition"/>
         join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_

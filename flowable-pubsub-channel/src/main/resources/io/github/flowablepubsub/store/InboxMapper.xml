@@ -161,6 +161,39 @@
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit 1
     </select>
 
+    <!-- Uses "order by ... limit 1" for the same reason as "rowOfLane". -->
+    <select id="behindBackoff" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> r.ID_ from ${prefix}FLW_PUBSUB_INBOX r
+        where r.ID_ in <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+            and case when r.STATE_ = 'OPEN' and r.NEXT_ATTEMPT_ &lt;= current_timestamp(6)
+                and (select h.NEXT_ATTEMPT_ from ${prefix}FLW_PUBSUB_INBOX h
+                    where h.CHANNEL_KEY_ = r.CHANNEL_KEY_ and h.CHANNEL_TENANT_ID_ = r.CHANNEL_TENANT_ID_
+                        and h.STATE_ = 'OPEN' and h.ORDER_KEY_ = r.ORDER_KEY_
+                    order by h.CHANNEL_KEY_, h.CHANNEL_TENANT_ID_, h.STATE_, h.ORDER_KEY_, h.PUBLISHED_AT_, h.ID_
+                    limit 1) > current_timestamp(6)
+                then 1 else 0 end = 1
+    </select>
+
+    <update id="unschedule">
+        update ${prefix}FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null where ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <update id="schedule">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = current_timestamp(6)
+        where ID_ = #{id} and NEXT_ATTEMPT_ is null
+            and <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN'
+    </update>
+
+    <select id="openLanes" resultType="io.github.flowablepubsub.store.InboxMapper$OpenLane" flushCache="true">
+        select ORDER_KEY_, count(*) ROWS_, count(NEXT_ATTEMPT_) SCHEDULED_ from (
+            select ORDER_KEY_, NEXT_ATTEMPT_ from ${prefix}FLW_PUBSUB_INBOX
+            where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
+                and ORDER_KEY_ > #{after}
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ limit #{limit}) p
+        group by ORDER_KEY_ order by ORDER_KEY_
+    </select>
+
     <select id="existingLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in (#{many})
@@ -370,6 +403,12 @@
         order by k.EVENT_KEY_, k.CONFIGURATION_, k.INBOX_ID_ limit #{limit}
     </select>
 
+    <select id="countOpen" resultType="int" flushCache="true">
+        select count(*) from ${prefix}FLW_PUBSUB_INBOX
+        where case when STATE_ = 'OPEN' then 1 else 0 end = 1 and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </select>
+
     <select id="lock" resultType="long" flushCache="true">
         select ID_ from ${prefix}FLW_PUBSUB_INBOX
         where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{state} and ID_ in
@@ -433,8 +472,8 @@
         where STATE_ = 'WAITING' and ID_ > 0 and REASON_ is null order by STATE_, REASON_, ID_ limit #{limit}
     </select>
 
-    <select id="missedWakeUps" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
-        select distinct i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
+    <select id="missedWakeUps" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
+        select k.EVENT_KEY_, k.CONFIGURATION_, min(s.ID_) ID_
         from ${prefix}FLW_PUBSUB_MATCH_KEY k
         join ${prefix}ACT_RU_EVENT_SUBSCR s
             on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
@@ -442,6 +481,7 @@
         where k.INBOX_ID_ > #{after} and k.INBOX_ID_ &lt;= #{end}
             and <include refid="pubsub.unindexed"><property name="column" value="i.STATE_"/></include> = 'WAITING' and i.REASON_ = 'NO_MATCH'
             and (i.TENANT_ID_ = '' or s.TENANT_ID_ = i.TENANT_ID_)
+        group by k.EVENT_KEY_, k.CONFIGURATION_, i.TENANT_ID_
     </select>
 
     <select id="defined" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">

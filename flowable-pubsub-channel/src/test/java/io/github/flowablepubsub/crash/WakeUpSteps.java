@@ -8,13 +8,13 @@ final class WakeUpSteps {
 
     /** What commits last, and wakes the message. */
     enum Waker {
-        SUBSCRIPTION("insert into act_ru_event_subscr", "select distinct configuration_ from flw_pubsub_match_key"),
+        SUBSCRIPTION("insert into act_ru_event_subscr", "select configuration_ from flw_pubsub_match_key"),
         /** Of a plain message. */
         MESSAGE_SUBSCRIPTION("insert into act_ru_event_subscr", "k.event_key_ = s.event_name_"),
         /** By which a plain message finds its instance. */
         VARIABLE("act_ru_variable set", "k.event_key_ = s.event_name_"),
         /** Of a suspended instance. */
-        ACTIVATION("update act_ru_execution", "select distinct configuration_ from flw_pubsub_match_key");
+        ACTIVATION("update act_ru_execution", "select configuration_ from flw_pubsub_match_key");
 
         private final String commit;
         private final String wake;

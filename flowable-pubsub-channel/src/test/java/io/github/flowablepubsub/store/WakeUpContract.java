@@ -110,6 +110,9 @@ interface WakeUpContract {
         String configuration = bench().database
                 .strings("select CONFIGURATION_ from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = '" + instance + "'")
                 .get(0);
+        String subscription = bench().database
+                .strings("select ID_ from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = '" + instance + "'")
+                .get(0);
         ChannelId channel = bench().newChannel();
         long match = bench().waiting(channel, "match", "auftragAbgeschlossen", null);
         long other = bench().waiting(channel, "other", "auftragAbgeschlossen", null);
@@ -119,8 +122,10 @@ interface WakeUpContract {
         await().untilAsserted(() -> {
             bench().inbox
                     .sql("update FLW_PUBSUB_INBOX set STATE_ = 'WAITING', REASON_ = 'NO_MATCH' where ID_ = " + match);
-            List<WaitingRow> missed = bench().call(session -> session.inbox().missedWakeUps(match - 1, other));
-            assertThat(missed).containsExactly(new WaitingRow(match, channel.key(), "", "match"));
+            List<EngineMapper.Subscribed> missed =
+                    bench().call(session -> session.inbox().missedWakeUps(match - 1, other));
+            assertThat(missed)
+                    .containsExactly(new EngineMapper.Subscribed("auftragAbgeschlossen", configuration, subscription));
         });
         assertThat((List<?>) bench().call(session -> session.inbox().missedWakeUps(match, other)))
                 .isEmpty();

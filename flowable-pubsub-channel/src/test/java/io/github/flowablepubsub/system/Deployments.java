@@ -3,6 +3,7 @@ package io.github.flowablepubsub.system;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ final class Deployments {
     static final int AUDIENCE_SIZE = 24;
 
     private final List<String> lateEvents = new ArrayList<>();
+    private final List<String> lateProcesses = new ArrayList<>();
 
     /** Deploys all processes with a start event in one file, and the others in a file each. */
     Deployments(Node node) {
@@ -31,7 +33,7 @@ final class Deployments {
                 .flatMap(receiver -> receiver.events().stream())
                 .forEach(event -> node.deployEvents(Map.of(event + ".event", Receiver.eventFile(event))));
         StringBuilder starts = new StringBuilder();
-        for (Receiver receiver : Receiver.values()) {
+        for (Receiver receiver : EnumSet.complementOf(EnumSet.of(Receiver.REFUNDS))) {
             if (receiver.isStartEvent()) {
                 starts.append(receiver.process(receiver.name()));
             } else {
@@ -59,6 +61,14 @@ final class Deployments {
                     .addEventDefinition(event + ".event", Receiver.eventFile(event))
                     .deploy()
                     .getId());
+        }
+    }
+
+    /** Deploys the process of {@link Receiver#REFUNDS}, unless this history has done so. */
+    void deployLateProcess(Node node) {
+        if (lateProcesses.isEmpty()) {
+            node.deployProcess(file(Receiver.REFUNDS.process(Receiver.REFUNDS.name())));
+            lateProcesses.add(definition(node, Receiver.REFUNDS.name()).getDeploymentId());
         }
     }
 
@@ -95,5 +105,7 @@ final class Deployments {
     void clear(Node node) {
         lateEvents.forEach(node.events()::deleteDeployment);
         lateEvents.clear();
+        lateProcesses.forEach(id -> node.engine.getRepositoryService().deleteDeployment(id, true));
+        lateProcesses.clear();
     }
 }

@@ -25,8 +25,12 @@ final class Episodes {
         if (channel.afterCorrelation()) {
             possible.addAll(List.of(this::stepsHang, this::publishedDuringPause));
         } else {
-            possible.addAll(
-                    List.of(this::mistypedKeys, this::mistypedKeys, this::stepKeepsFailing, this::pauseDuringLongStep));
+            possible.addAll(List.of(
+                    this::mistypedKeys,
+                    this::mistypedKeys,
+                    this::stepKeepsFailing,
+                    this::pauseDuringLongStep,
+                    this::pauseAfterBackoff));
         }
         if (channel.deduplicates() && !channel.afterCorrelation()) {
             possible.addAll(
@@ -131,6 +135,21 @@ final class Episodes {
         script.elapse(300);
         script.release();
         script.repair(dice.oneOf(List.of(Step.Repair.Action.values())), failing);
+    }
+
+    /** The sweep unschedules the successors. The pause then keeps the worker from going on to them, so a scan must find them. */
+    private void pauseAfterBackoff() {
+        String key = dice.newKey();
+        script.start(Receiver.SHIPPING, key);
+        script.publish(script.message(key, "packed", Fault.KEEPS_FAILING));
+        script.publish(script.message(key, "shipped", Fault.HANGS), script.message(key, "packed", Fault.NONE));
+        script.elapse(450);
+        script.releaseFirst();
+        script.await(Pacing.Situation.STEPS_HANG);
+        script.pause();
+        script.release();
+        script.elapse(150);
+        script.resume();
     }
 
     private void pauseDuringLongStep() {

@@ -23,6 +23,7 @@ final class ModelChanges {
                 new ArrayList<>(List.of(this::migration, this::suspension, this::uniqueStart, this::broadcast));
         if (!channel.afterCorrelation() && !channel.expires()) {
             possible.addAll(Collections.nCopies(channel.tenants() && channel.deduplicates() ? 6 : 1, this::lateEvent));
+            possible.addAll(Collections.nCopies(2, this::lateProcess));
         }
         if (!channel.afterCorrelation() && channel.deduplicates()) {
             possible.addAll(Collections.nCopies(2, this::realMessageAfterCorrection));
@@ -83,6 +84,16 @@ final class ModelChanges {
         if (channel.deduplicates()) {
             script.publish(script.message(early.get(0).content()));
         }
+    }
+
+    /** The wake-up opens the messages in several batches, the first of which has a step that fails. */
+    private void lateProcess() {
+        script.publish(script.burst(1, "refunded", Fault.KEEPS_FAILING));
+        script.publish(script.burst(5, "refunded", Fault.NONE));
+        awaitAttempts();
+        script.add(new DeployLateProcess(channel, dice.node()));
+        script.elapse(100);
+        script.release();
     }
 
     private void awaitAttempts() {
@@ -161,6 +172,13 @@ final class ModelChanges {
         @Override
         public void playOn(Driver driver) {
             driver.cluster.deployments.deployLateEvent(driver.cluster.node(node));
+        }
+    }
+
+    record DeployLateProcess(ChannelSpec channel, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster.deployments.deployLateProcess(driver.cluster.node(node));
         }
     }
 }

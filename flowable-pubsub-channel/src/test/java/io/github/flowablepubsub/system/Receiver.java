@@ -18,7 +18,9 @@ enum Receiver {
     /** A start event that shares its event with a suspended process and many active ones. Each channel broadcasts that event without a buffer. */
     BROADCAST("announced"),
     /** A start event whose event is deployed during a history. */
-    RETURNS("returned");
+    RETURNS("returned"),
+    /** A start event whose process is deployed during a history. Its early messages all fit one event subscription. */
+    REFUNDS("refunded");
 
     /** The bean that each process calls with each message. */
     static final String STEP_BEAN = "recordDelivery";

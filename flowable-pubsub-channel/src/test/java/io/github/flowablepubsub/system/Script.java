@@ -82,6 +82,11 @@ final class Script {
         }
     }
 
+    /** Releases only the oldest of its faults. */
+    void releaseFirst() {
+        add(new Step.Release(channel, List.of(unreleased.remove(0))));
+    }
+
     void edit(Message message, Content into) {
         add(new Step.Edit(channel, message, into, dice.node()));
     }

@@ -93,7 +93,7 @@ class WakeUpBoundsTest {
     }
 
     @Test
-    void aSubscriptionThatTakesOneOfManyLooksAtEachOnce() {
+    void aSubscriptionThatTakesOneOfManyLeavesTheOthersWaiting() {
         String any = Models.catchEvent("warten")
                 .replace("<flowable:eventCorrelationParameter name=\"auftragId\" value=\"${auftragId}\"/>", "");
         assertThat(any).doesNotContain("eventCorrelationParameter");
@@ -106,10 +106,11 @@ class WakeUpBoundsTest {
         node.engine.getRuntimeService().startProcessInstanceByKey("irgendeiner");
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> inbox.rows("STATE_ = 'DONE'").size() == 1);
-        // A few may have matched in the same moment and lost the race: parked as SUBSCRIPTION_GONE.
-        await().until(() ->
-                inbox.rows("STATE_ in ('WAITING', 'PARKED') and ATTEMPTS_ >= 2").size() == MANY - 1);
-        await().during(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(inbox.rows("ATTEMPTS_ > 2")).isEmpty());
+        await().during(Duration.ofSeconds(1)).untilAsserted(() -> {
+            assertThat(inbox.rows("STATE_ = 'WAITING'")).hasSize(MANY - 1);
+            assertThat(inbox.rows("ATTEMPTS_ > 2")).isEmpty();
+            // A slow first delivery lets a few more be opened.
+            assertThat(inbox.rows("ATTEMPTS_ = 2")).hasSizeLessThan(MANY / 4);
+        });
     }
 }

@@ -1,0 +1,87 @@
+package io.github.flowablepubsub.relay;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.store.InboxMapper;
+import io.github.flowablepubsub.store.InboxMapper.DueRow;
+import io.github.flowablepubsub.store.InboxMapper.OpenLane;
+import io.github.flowablepubsub.store.InboxTransactions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the successors of a row in backoff out of the sweep's pages, by removing their next attempt. The worker that
+ * finishes that row goes on to them. If it does not, because its node stops or SQL has removed the row, a scan finds
+ * their lane. Confined to the sweep thread.
+ */
+final class UnscheduledRows {
+
+    /** The number of open rows in one page of a scan. */
+    static final int PAGE = 5000;
+
+    private final InboxTransactions transactions;
+
+    /** The order key after which each scan in progress continues. */
+    private final Map<ChannelId, String> scans = new HashMap<>();
+
+    UnscheduledRows(InboxTransactions transactions) {
+        this.transactions = transactions;
+    }
+
+    /** Unschedules the due rows that stand behind a row in backoff, and returns their ids. */
+    Set<Long> unschedule(List<DueRow> due) {
+        Map<Lane, List<Long>> rows = due.stream()
+                .collect(Collectors.groupingBy(DueRow::lane, Collectors.mapping(DueRow::id, Collectors.toList())));
+        Map<Long, Lane> oneOfEach = new HashMap<>();
+        rows.forEach((lane, ids) -> oneOfEach.put(ids.get(0), lane));
+        return due.isEmpty()
+                ? Set.of()
+                : transactions.call(session -> {
+                    InboxMapper inbox = session.inbox();
+                    // Lock only lanes in backoff, since a lock turns workers away.
+                    List<Long> candidates = inbox.behindBackoff(oneOfEach.keySet()).stream()
+                            .map(oneOfEach::get)
+                            .filter(lane -> !inbox.lockLane(lane).isEmpty())
+                            .flatMap(lane -> rows.getOrDefault(lane, List.of()).stream())
+                            .toList();
+                    return unscheduleLocked(inbox, candidates);
+                });
+    }
+
+    /** Checks the rows again, because a worker may have had their lane until it was locked here. */
+    private static Set<Long> unscheduleLocked(InboxMapper inbox, List<Long> candidates) {
+        List<Long> behind = candidates.isEmpty() ? List.of() : inbox.behindBackoff(candidates);
+        List<Long> locked = behind.isEmpty() ? List.of() : inbox.lock(MessageState.OPEN, behind);
+        if (!locked.isEmpty()) {
+            inbox.unschedule(locked);
+        }
+        return Set.copyOf(locked);
+    }
+
+    /** Starts a scan of a channel's open rows, unless one is in progress. */
+    void startScan(ChannelId channel) {
+        scans.putIfAbsent(channel, "");
+    }
+
+    /** Reads the next page of a scan in progress, and returns the lanes in which no row will become due. */
+    List<Lane> nextAbandoned(ChannelId channel) {
+        String after = scans.get(channel);
+        if (after == null) {
+            return List.of();
+        }
+        List<OpenLane> page = transactions.call(session -> session.inbox().openLanes(channel, after, PAGE));
+        if (page.stream().mapToLong(OpenLane::rows).sum() < PAGE) {
+            scans.remove(channel);
+        } else {
+            scans.put(channel, page.get(page.size() - 1).orderKey());
+        }
+        return page.stream()
+                .filter(lane -> lane.scheduled() == 0)
+                .map(lane -> new Lane(channel, lane.orderKey()))
+                .toList();
+    }
+}

@@ -1,0 +1,111 @@
+package io.github.flowablepubsub.wakeup;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.EngineMapper.Subscribed;
+import io.github.flowablepubsub.store.InboxMapper.WaitingRow;
+import io.github.flowablepubsub.store.InboxTransactions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Opens the rows that wait for one subscription, oldest first. Most subscriptions end with their first message, and
+ * all other rows would be attempted in vain. So it opens one row, then two, four and so on, for as long as the
+ * subscription outlasts their delivery attempts. Confined to one thread.
+ */
+final class WakeUp {
+
+    /** The maximum number of rows that are opened in one transaction. From this size on, no batch waits for another. */
+    private static final int MAX_BATCH = 200;
+
+    private static final Duration FIRST_CHECK = Duration.ofMillis(10);
+
+    /** How long a batch that a relay has got holds up the next one, as when its step is slow or its channel is paused. */
+    private static final Duration DELIVERY_TIME = Duration.ofMillis(500);
+
+    private static final Duration LOCKED_ELSEWHERE = Duration.ofMillis(50);
+
+    private final InboxTransactions transactions;
+    private final Consumer<Collection<Lane>> relay;
+    private final Duration longestWait;
+    private final Subscribed subscription;
+
+    private int batchSize;
+
+    /** The ids of the last batch. Paging by id keeps a row that returns to waiting from being opened again. */
+    private List<Long> opened = List.of();
+
+    private long openedAt;
+    private long nextCheck;
+
+    WakeUp(
+            InboxTransactions transactions,
+            Consumer<Collection<Lane>> relay,
+            Duration handOver,
+            Subscribed subscription) {
+        this.transactions = transactions;
+        this.relay = relay;
+        this.longestWait = handOver.plus(DELIVERY_TIME);
+        this.subscription = subscription;
+        this.batchSize = subscription.subscriptionId() == null ? MAX_BATCH : 1;
+    }
+
+    /** Returns the {@link System#nanoTime} at which to call {@link #proceed}. */
+    long nextCheck() {
+        return nextCheck;
+    }
+
+    void checkAfter(Duration delay) {
+        nextCheck = System.nanoTime() + delay.toNanos();
+    }
+
+    /** Opens the next batch, and returns whether further rows wait. */
+    boolean openBatch() {
+        boolean more = openPage();
+        while (more && batchSize == MAX_BATCH) {
+            more = openPage();
+        }
+        batchSize = Math.min(2 * batchSize, MAX_BATCH);
+        openedAt = System.nanoTime();
+        checkAfter(FIRST_CHECK);
+        return more;
+    }
+
+    /** Opens the next batch if the last one has left the subscription in place. Returns false if nothing is left to do. */
+    boolean proceed() {
+        Duration waited = Duration.ofNanos(System.nanoTime() - openedAt);
+        if (waited.compareTo(longestWait) < 0
+                && transactions.call(session -> session.inbox().countOpen(opened)) > 0) {
+            checkAfter(waited.dividedBy(2));
+            return true;
+        }
+        String id = subscription.subscriptionId();
+        return (id == null || transactions.call(session -> session.engine().stillThere(id)) == 1) && openBatch();
+    }
+
+    private boolean openPage() {
+        long after = opened.isEmpty() ? 0 : opened.get(opened.size() - 1);
+        List<WaitingRow> found = transactions.call(session -> session.inbox()
+                .waitingFor(subscription.eventKey(), subscription.configuration(), after, batchSize + 1));
+        List<WaitingRow> rows = found.subList(0, Math.min(batchSize, found.size()));
+        if (!rows.isEmpty()) {
+            List<Long> ids = rows.stream().map(WaitingRow::id).toList();
+            open(ids);
+            opened = ids;
+            relay.accept(rows.stream().map(WaitingRow::lane).distinct().toList());
+        }
+        return found.size() > rows.size();
+    }
+
+    private void open(List<Long> ids) {
+        List<Long> locked = new ArrayList<>(ids);
+        locked.removeAll(transactions.call(session -> session.inbox().openUnlocked(ids)));
+        if (!locked.isEmpty()) { // a duplicate count may be updating them
+            Uninterruptibles.sleepUninterruptibly(LOCKED_ELSEWHERE);
+            transactions.call(session -> session.inbox().openUnlocked(locked));
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.github.flowablepubsub.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Messages behind one in backoff have no next attempt. They must still follow it, however it ends. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class BehindBackoffContract {
+
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private final List<String> billed = new CopyOnWriteArrayList<>();
+    private final Lab lab;
+
+    BehindBackoffContract(TestDatabase kind) {
+        JavaDelegate billing = execution -> {
+            String message = execution.getVariable("auftragId") + "/" + execution.getVariable("erledigtePositionen");
+            if (failing.contains(message)) {
+                throw new IllegalStateException("Billing is down");
+            }
+            billed.add(message);
+        };
+        lab = Lab.start(kind, Map.of("billing", billing));
+    }
+
+    @BeforeAll
+    void deploy() {
+        lab.channel(
+                "orders",
+                """
+                {"retry": {"initialDelay": "PT1H", "maxDelay": "PT1H"}, "buffer": {"timeToLive": "PT1H"}}
+                """);
+        lab.node.deployProcess(Models.definitions(
+                "order",
+                "<startEvent id=\"start\"/>" + Models.catchEvent("wait") + Models.service("bill", "billing")
+                        + Models.flow("start", "wait") + Models.flow("wait", "bill") + Models.flow("bill", "wait")));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void theyFollowInOrderWhenItIsDelivered() {
+        List<InboxMessage> messages = failingWithSuccessors("delivered");
+        assertThat(inbox().diagnose(messages.get(2).id()).orElseThrow().toString())
+                .contains("It is behind row " + messages.get(0).id());
+
+        failing.remove("delivered/0");
+        inbox().retry(messages.get(0).seen(), "operator");
+
+        assertThat(billedUntil(messages.get(2))).containsExactly("delivered/0", "delivered/1", "delivered/2");
+    }
+
+    @Test
+    void aDiscardOnANodeWithoutRelayMakesTheNextOneDue() {
+        List<InboxMessage> messages = failingWithSuccessors("discarded");
+        lab.node.pubsub.stop();
+        try {
+            inbox().discard(messages.get(0).seen(), "operator", "wrong");
+            assertThat(current(messages.get(1)).nextAttempt()).isNotNull();
+        } finally {
+            lab.node.pubsub.start();
+        }
+        assertThat(billedUntil(messages.get(2))).containsExactly("discarded/1", "discarded/2");
+    }
+
+    @Test
+    void theyAreFoundAfterSqlHasDeletedIt() {
+        List<InboxMessage> messages = failingWithSuccessors("deleted");
+
+        lab.inbox.sql(
+                "delete from FLW_PUBSUB_INBOX where ID_ = " + messages.get(0).id());
+
+        assertThat(billedUntil(messages.get(2))).containsExactly("deleted/1", "deleted/2");
+    }
+
+    @Test
+    void aReopenedOneDoesNotLoseItsNewTimeToLive() {
+        List<InboxMessage> messages = failingWithSuccessors("reopened");
+        InboxMessage last = messages.get(2);
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set RECEIVED_AT_ = timestamp '2020-01-01 00:00:00', ATTEMPTS_ = 0,"
+                + " NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + last.id());
+        Lab.eventually("no next attempt", () -> current(last).nextAttempt() == null);
+        lab.node
+                .engine
+                .getRuntimeService()
+                .createProcessInstanceQuery()
+                .variableValueEquals("auftragId", "reopened")
+                .list()
+                .forEach(order -> lab.node.engine.getRuntimeService().deleteProcessInstance(order.getId(), "gone"));
+
+        lab.inbox.sql("delete from FLW_PUBSUB_INBOX where ORDER_KEY_ = 'reopened' and ID_ <> " + last.id());
+
+        lab.inbox.messageInState(last.messageId(), "WAITING");
+        assertThat(current(last).expiresAt()).isAfter(last.now().plus(Duration.ofMinutes(59)));
+    }
+
+    /** Returns a message in backoff and its two successors, once those have no next attempt. */
+    private List<InboxMessage> failingWithSuccessors(String order) {
+        failing.add(order + "/0");
+        lab.startOrder("order", order);
+        List<Long> rows = IntStream.range(0, 3)
+                .mapToObj(position -> lab.publish("orders", Models.completion(order, position)))
+                .map(id -> lab.inbox.messageInState(id, "OPEN").id())
+                .toList();
+        String successors = "ORDER_KEY_ = '" + order + "' and NEXT_ATTEMPT_ is null";
+        Lab.eventually("no next attempt", () -> lab.inbox.rows(successors).size() == 2);
+        return rows.stream().map(row -> inbox().get(row).orElseThrow()).toList();
+    }
+
+    private List<String> billedUntil(InboxMessage last) {
+        lab.inbox.messageInState(last.messageId(), "DONE");
+        return billed.stream()
+                .filter(message -> message.startsWith(last.correlationKey() + "/"))
+                .toList();
+    }
+
+    private InboxMessage current(InboxMessage message) {
+        return inbox().get(message.id()).orElseThrow();
+    }
+
+    private PubSubInboxService inbox() {
+        return lab.node.pubsub.inbox();
+    }
+}

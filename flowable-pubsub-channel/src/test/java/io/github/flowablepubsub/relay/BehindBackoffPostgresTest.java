@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.relay;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once")
+@Tag("spring-boot")
+@Tag("extended")
+class BehindBackoffPostgresTest extends BehindBackoffContract {
+    BehindBackoffPostgresTest() {
+        super(TestDatabase.POSTGRES);
+    }
+}
