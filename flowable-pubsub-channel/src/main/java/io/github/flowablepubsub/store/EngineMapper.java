@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.Subscription;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import org.apache.ibatis.annotations.Param;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ public interface EngineMapper {
     List<String> sendJobs(String executionId);
 
     /** Returns the given correlation hashes that more than one subscription to this event has. */
-    List<String> shared(String eventKey, Collection<String> configurations);
+    List<String> shared(String eventKey, @Param("many") Collection<String> configurations);
 
     /**
      * Finds subscriptions that compete for the same messages because they share this event and correlation hash.
@@ -48,7 +49,7 @@ public interface EngineMapper {
     }
 
     /** Finds the subscriptions of these executions. */
-    List<Subscribed> subscribed(Collection<String> executionIds);
+    List<Subscribed> subscribed(@Param("many") Collection<String> executionIds);
 
     /** Finds the start event subscriptions of these process definitions. */
     List<Subscribed> subscribedStarts(Collection<String> definitionIds);
@@ -120,7 +121,7 @@ public interface EngineMapper {
      * Returns the given match key configurations that inbox rows with this event key or BPMN message name wait for:
      * once for each row, up to the limit.
      */
-    List<String> awaited(String messageName, Collection<String> configurations, int limit);
+    List<String> awaited(String messageName, @Param("many") Collection<String> configurations, int limit);
 
     /** Returns the last id of the next page of message subscriptions; null if there are none beyond {@code after}. */
     @Nullable

@@ -37,7 +37,7 @@ public interface InboxMapper {
     List<Publication> publications(ChannelId channel, String id, String first, String last);
 
     /** Finds the rows with these message ids that were discarded for lack of a receiver. */
-    List<CleanupMapper.Finished> unreceived(ChannelId channel, Collection<String> messageIds);
+    List<CleanupMapper.Finished> unreceived(ChannelId channel, @Param("many") Collection<String> messageIds);
 
     /** Appends {@code #discarded-ROW} to the message ids of these rows, so that their messages can be stored again. */
     int releaseMessageIds(Collection<CleanupMapper.Finished> rows);
@@ -51,7 +51,7 @@ public interface InboxMapper {
     int insert(@Param("many") List<NewMessage> messages);
 
     /** Locks the rows with these message ids, skipping those that are locked elsewhere. */
-    List<Locked> lockMessages(ChannelId channel, Collection<String> messageIds);
+    List<Locked> lockMessages(ChannelId channel, @Param("many") Collection<String> messageIds);
 
     record Locked(Long id, String messageId) {}
 
@@ -77,7 +77,7 @@ public interface InboxMapper {
     /**
      * Finds the holders of these deduplication keys. The window is in microseconds, measured by the database's clock.
      */
-    List<Holder> keyHolders(ChannelId channel, Collection<String> keys, long window);
+    List<Holder> keyHolders(ChannelId channel, @Param("many") Collection<String> keys, long window);
 
     /** Inserts the deduplication keys of these messages. The caller sorts them, so that two writers can't deadlock. */
     int takeKeys(Collection<NewMessage> messages);

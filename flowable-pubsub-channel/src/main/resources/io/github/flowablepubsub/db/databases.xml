@@ -66,6 +66,19 @@
     <sql id="unindexed" databaseId="mysql">${column}</sql>
 
     <!--
+        A match key's "column" in a comparison with the engine's CONFIGURATION_, a hash. MySQL uses no index on that
+        column for a value of a wider character set, and the engine's tables have a narrower one than ours.
+    -->
+    <sql id="hash" databaseId="h2">${column}</sql>
+    <sql id="hash" databaseId="postgres">${column}</sql>
+    <sql id="hash" databaseId="mysql">convert(${column} using ascii)</sql>
+
+    <!-- The engine's event subscriptions "s", for a lookup by CONFIGURATION_ that runs once per row of another table. -->
+    <sql id="byConfiguration" databaseId="h2">${prefix}ACT_RU_EVENT_SUBSCR s</sql>
+    <sql id="byConfiguration" databaseId="postgres">${prefix}ACT_RU_EVENT_SUBSCR s</sql>
+    <sql id="byConfiguration" databaseId="mysql">${prefix}ACT_RU_EVENT_SUBSCR s force index (ACT_IDX_EVENT_SUBSCR_CONFIG_)</sql>
+
+    <!--
         The inbox under the alias "row", read through one index whatever the statistics say. A planner that expects one
         row in a channel rates all indexes that begin with the channel alike, and may read the whole channel.
 

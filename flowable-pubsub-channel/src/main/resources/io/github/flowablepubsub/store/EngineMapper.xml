@@ -20,13 +20,16 @@
         where ID_ in (#{parameter.executionId,javaType=string}, #{parameter.processInstanceId,javaType=string})
     </select>
 
-    <!-- Flowable's search for an event without a tenant. Its own query takes longer to build than to run. -->
+    <!--
+        Flowable's search for an event without a tenant. Its own query takes longer to build than to run. concat() keeps
+        MySQL from walking the primary key.
+    -->
     <select id="subscriptions" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues"
             resultMap="org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntityImpl.eventSubscriptionResultMap">
         select RES.* from ${prefix}ACT_RU_EVENT_SUBSCR RES
-        where RES.EVENT_TYPE_ = #{event} and RES.SCOPE_TYPE_ = #{scopeType}
+        where RES.EVENT_TYPE_ = #{event} and <include refid="pubsub.unindexed"><property name="column" value="RES.SCOPE_TYPE_"/></include> = #{scopeType}
             and (RES.CONFIGURATION_ is null or RES.CONFIGURATION_ in (#{many}))
-        order by RES.ID_
+        order by concat(RES.ID_, '')
     </select>
 
     <select id="stillThere" resultType="int" flushCache="true">
@@ -35,10 +38,13 @@
     </select>
 
     <!-- Uses the engine's index on CONFIGURATION_, so grouping by that column needs no sort. -->
-    <select id="shared" resultType="string" flushCache="true">
-        select CONFIGURATION_ from ${prefix}ACT_RU_EVENT_SUBSCR
-        where EVENT_TYPE_ = #{eventKey} and CONFIGURATION_ in
-        <foreach collection="configurations" item="c" open="(" separator="," close=")">#{c}</foreach>
+    <select id="shared" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select CONFIGURATION_ from
+        <include refid="pubsub.byKeys">
+            <property name="table" value="ACT_RU_EVENT_SUBSCR"/><property name="column" value="CONFIGURATION_"/>
+            <property name="columns" value="CONFIGURATION_"/><property name="scope" value="EVENT_TYPE_ = #{eventKey}"/>
+            <property name="hint" value=""/>
+        </include>
         group by CONFIGURATION_ having count(*) > 1
     </select>
 
@@ -61,10 +67,13 @@
         order by ID_ limit 5
     </select>
 
-    <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
-        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, ID_
-        from ${prefix}ACT_RU_EVENT_SUBSCR where EVENT_TYPE_ is not null and EXECUTION_ID_ in
-        <foreach collection="executionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+    <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, ID_ from
+        <include refid="pubsub.byKeys">
+            <property name="table" value="ACT_RU_EVENT_SUBSCR"/><property name="column" value="EXECUTION_ID_"/>
+            <property name="columns" value="*"/><property name="scope" value="EVENT_TYPE_ is not null"/>
+            <property name="hint" value=""/>
+        </include>
     </select>
 
     <select id="subscribedStarts" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
@@ -120,11 +129,14 @@
         <foreach collection="definitionIds" item="id" open="(" separator="," close=")">#{id}</foreach>
     </select>
 
-    <select id="awaited" resultType="string" flushCache="true">
-        select CONFIGURATION_ from ${prefix}FLW_PUBSUB_MATCH_KEY
-        where EVENT_KEY_ = #{messageName} and CONFIGURATION_ in
-        <foreach collection="configurations" item="c" open="(" separator="," close=")">#{c}</foreach>
-        order by EVENT_KEY_, CONFIGURATION_ limit #{limit}
+    <select id="awaited" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select CONFIGURATION_ from
+        <include refid="pubsub.byKeys">
+            <property name="table" value="FLW_PUBSUB_MATCH_KEY"/><property name="column" value="CONFIGURATION_"/>
+            <property name="columns" value="CONFIGURATION_"/><property name="scope" value="EVENT_KEY_ = #{messageName}"/>
+            <property name="hint" value="force index (FLW_PUBSUB_MATCH_KEY_CONF)"/>
+        </include>
+        limit #{limit}
     </select>
 
     <select id="messagePageEnd" resultType="string" flushCache="true">

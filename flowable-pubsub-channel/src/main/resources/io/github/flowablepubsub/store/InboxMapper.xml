@@ -8,8 +8,7 @@
     <select id="known" resultType="io.github.flowablepubsub.store.InboxMapper$Known" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="pubsub.select"/> MESSAGE_ID_,
             <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_
-        from ${prefix}FLW_PUBSUB_INBOX
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and MESSAGE_ID_ in (#{many})
+        from <include refid="pubsub.messagesById"><property name="columns" value="MESSAGE_ID_, PUBLISHED_AT_"/></include>
     </select>
 
     <insert id="insert" lang="io.github.flowablepubsub.store.ManyValues">
@@ -45,11 +44,9 @@
     </sql>
 
     <!-- The "case" keeps the planner from an index on STATE_, which would read all of a channel's discarded rows. -->
-    <select id="unreceived" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true">
-        select i.ID_, i.MESSAGE_ID_, i.DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX i
-        where i.CHANNEL_KEY_ = #{channel.key} and i.CHANNEL_TENANT_ID_ = #{channel.tenantId} and i.MESSAGE_ID_ in
-        <foreach collection="messageIds" item="id" open="(" separator="," close=")">#{id}</foreach>
-            and case when <include refid="isUnreceived"><property name="row" value="i"/></include> then 1 else 0 end = 1
+    <select id="unreceived" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ID_, MESSAGE_ID_, DEDUP_KEY_ from <include refid="pubsub.messagesById"><property name="columns" value="*"/></include>
+            and case when <include refid="isUnreceived"><property name="row" value="r"/></include> then 1 else 0 end = 1
     </select>
 
     <!-- The condition on MESSAGE_ID_ skips a row that another node has just released. -->
@@ -68,10 +65,8 @@
         where ID_ = #{id}
     </update>
 
-    <select id="lockMessages" resultType="io.github.flowablepubsub.store.InboxMapper$Locked" flushCache="true">
-        select ID_, MESSAGE_ID_ from ${prefix}FLW_PUBSUB_INBOX
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and MESSAGE_ID_ in
-        <foreach collection="messageIds" item="id" open="(" separator="," close=")">#{id}</foreach>
+    <select id="lockMessages" resultType="io.github.flowablepubsub.store.InboxMapper$Locked" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ID_, MESSAGE_ID_ from <include refid="pubsub.messagesById"><property name="columns" value="ID_, MESSAGE_ID_"/></include>
         order by ID_ for update skip locked
     </select>
 
@@ -80,7 +75,7 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 
-    <select id="keyHolders" resultType="io.github.flowablepubsub.store.InboxMapper$Holder" flushCache="true">
+    <select id="keyHolders" resultType="io.github.flowablepubsub.store.InboxMapper$Holder" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then i.ORIGINAL_HASH_ else i.BODY_HASH_ end BODY_HASH_,
             case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then null else i.EVENT_KEY_ end EVENT_KEY_,
             i.TENANT_ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then 1 else 0 end ORIGINAL_,
@@ -88,11 +83,9 @@
                     and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
                 or (<include refid="isUnreceived"><property name="row" value="i"/></include>)
                 then 1 else 0 end FREE_
-        from ${prefix}FLW_PUBSUB_DEDUP d left join ${prefix}FLW_PUBSUB_INBOX i
-            on i.CHANNEL_KEY_ = d.CHANNEL_KEY_ and i.CHANNEL_TENANT_ID_ = d.CHANNEL_TENANT_ID_
-            and i.MESSAGE_ID_ = d.MESSAGE_ID_
-        where d.CHANNEL_KEY_ = #{channel.key} and d.CHANNEL_TENANT_ID_ = #{channel.tenantId} and d.DEDUP_KEY_ in
-        <foreach collection="keys" item="key" open="(" separator="," close=")">#{key}</foreach>
+        from (select r.* from <include refid="pubsub.holdersByKey"><property name="columns" value="*"/></include>) d
+        <include refid="pubsub.joinMessage"><property name="on" value="i.CHANNEL_KEY_ = d.CHANNEL_KEY_
+            and i.CHANNEL_TENANT_ID_ = d.CHANNEL_TENANT_ID_ and i.MESSAGE_ID_ = d.MESSAGE_ID_"/></include>
     </select>
 
     <insert id="takeKeys">
@@ -112,10 +105,14 @@
         update ${prefix}FLW_PUBSUB_INBOX set ORIGINAL_DEDUP_KEY_ = #{key} where ID_ = #{id}
     </update>
 
+    <sql id="dedupKeys"><foreach collection="holders" item="m" separator=",">#{m.dedupKey,jdbcType=VARCHAR}</foreach></sql>
+
     <delete id="releaseKeys">
-        delete from ${prefix}FLW_PUBSUB_DEDUP
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and DEDUP_KEY_ in
-        <foreach collection="holders" item="m" open="(" separator="," close=")">#{m.dedupKey,jdbcType=VARCHAR}</foreach>
+        delete from ${prefix}FLW_PUBSUB_DEDUP where
+        <include refid="pubsub.hasKey">
+            <property name="table" value="FLW_PUBSUB_DEDUP"/><property name="column" value="DEDUP_KEY_"/>
+            <property name="keys" value="dedupKeys"/>
+        </include>
         and MESSAGE_ID_ in
         <foreach collection="holders" item="m" open="(" separator="," close=")">#{m.messageId}</foreach>
     </delete>
@@ -130,22 +127,22 @@
         select <include refid="pubsub.utcHint"/> * from (
             select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, STATE_,
                 <include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include> DUE_AT_
-            from ${prefix}FLW_PUBSUB_INBOX
+            from <include refid="pubsub.byDueTime"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId}
                 and STATE_ = 'OPEN'
                 and NEXT_ATTEMPT_ >= <include refid="pubsub.instant"><property name="parameter" value="c.from"/></include>
                 and NEXT_ATTEMPT_ &lt;= current_timestamp(6)
-            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit #{limit}) o_${i}
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ <include refid="pubsub.limit"/>) o_${i}
         union all
         select * from (
             select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, STATE_,
                 <include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include> DUE_AT_
-            from ${prefix}FLW_PUBSUB_INBOX
+            from <include refid="pubsub.byDueTime"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.channel.key} and CHANNEL_TENANT_ID_ = #{c.channel.tenantId}
                 and STATE_ = 'WAITING'
                 and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
                 and NEXT_ATTEMPT_ &lt;= current_timestamp(6)
-            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit #{limit}) w_${i}
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ <include refid="pubsub.limit"/>) w_${i}
         </foreach>
     </select>
 
@@ -155,7 +152,7 @@
     </select>
 
     <select id="nextOrderKey" resultType="string" flushCache="true">
-        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        select ORDER_KEY_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
             and ORDER_KEY_ > #{after}
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit 1
@@ -166,7 +163,7 @@
         <include refid="pubsub.select"/> r.ID_ from ${prefix}FLW_PUBSUB_INBOX r
         where r.ID_ in <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
             and case when r.STATE_ = 'OPEN' and r.NEXT_ATTEMPT_ &lt;= current_timestamp(6)
-                and (select h.NEXT_ATTEMPT_ from ${prefix}FLW_PUBSUB_INBOX h
+                and (select h.NEXT_ATTEMPT_ from <include refid="pubsub.openByLane"><property name="row" value="h"/></include>
                     where h.CHANNEL_KEY_ = r.CHANNEL_KEY_ and h.CHANNEL_TENANT_ID_ = r.CHANNEL_TENANT_ID_
                         and h.STATE_ = 'OPEN' and h.ORDER_KEY_ = r.ORDER_KEY_
                     order by h.CHANNEL_KEY_, h.CHANNEL_TENANT_ID_, h.STATE_, h.ORDER_KEY_, h.PUBLISHED_AT_, h.ID_
@@ -187,16 +184,15 @@
 
     <select id="openLanes" resultType="io.github.flowablepubsub.store.InboxMapper$OpenLane" flushCache="true">
         select ORDER_KEY_, count(*) ROWS_, count(NEXT_ATTEMPT_) SCHEDULED_ from (
-            select ORDER_KEY_, NEXT_ATTEMPT_ from ${prefix}FLW_PUBSUB_INBOX
+            select ORDER_KEY_, NEXT_ATTEMPT_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
                 and ORDER_KEY_ > #{after}
-            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ limit #{limit}) p
+            order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ <include refid="pubsub.limit"/>) p
         group by ORDER_KEY_ order by ORDER_KEY_
     </select>
 
     <select id="existingLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
-        select ORDER_KEY_ from ${prefix}FLW_PUBSUB_LANE
-        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and ORDER_KEY_ in (#{many})
+        select ORDER_KEY_ from <include refid="pubsub.lanesByKey"><property name="columns" value="ORDER_KEY_"/></include>
     </select>
 
     <insert id="createLanes" lang="io.github.flowablepubsub.store.ManyValues">
@@ -235,19 +231,19 @@
             r.ATTRIBUTES_, r.ORDERING_KEY_, r.CLEARED_,
             <include refid="pubsub.timestamp"><property name="column" value="r.WAITING_SINCE_"/></include> WAITING_SINCE_,
             <include refid="pubsub.timestamp"><property name="column" value="r.ALARMED_AT_"/></include> ALARMED_AT_,
-            case when (select a.ID_ from ${prefix}FLW_PUBSUB_INBOX a
+            case when (select a.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="a"/></include>
                 where a.CHANNEL_KEY_ = #{channel.key} and a.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                     and a.STATE_ = 'WAITING' and a.ORDER_KEY_ = #{orderKey}
                 order by a.CHANNEL_KEY_, a.CHANNEL_TENANT_ID_, a.STATE_, a.ORDER_KEY_, a.EVENT_KEY_,
                     a.PUBLISHED_AT_, a.ID_ limit 1) is null then 'NONE'
-            when (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
+            when (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
                 where w.CHANNEL_KEY_ = #{channel.key} and w.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = #{orderKey} and w.EVENT_KEY_ = r.EVENT_KEY_
                 and w.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_
                 and (w.PUBLISHED_AT_ &lt; r.PUBLISHED_AT_ or w.ID_ &lt; r.ID_)
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
                     w.PUBLISHED_AT_, w.ID_ limit 1) is null then 'SOME' else 'OLDER_OF_SAME_EVENT' end OTHERS_WAITING_,
-            case when (select m.ID_ from ${prefix}FLW_PUBSUB_INBOX m
+            case when (select m.ID_ from <include refid="pubsub.openByLane"><property name="row" value="m"/></include>
                 where m.CHANNEL_KEY_ = #{channel.key} and m.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and m.STATE_ = 'OPEN' and m.ORDER_KEY_ = #{orderKey}
                 and m.PUBLISHED_AT_ >= r.PUBLISHED_AT_ and m.ID_ &lt;&gt; r.ID_
@@ -255,15 +251,14 @@
                 limit 1) is null then 0 else 1 end MORE_,
             <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
-        from ${prefix}FLW_PUBSUB_INBOX r
-        where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
-            and r.ORDER_KEY_ = #{orderKey}
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
     <sql id="oldestOpen">
         <include refid="rowOfLane"/>
-            and r.STATE_ = 'OPEN'
+        from <include refid="pubsub.openByLane"><property name="row" value="r"/></include>
+        where r.CHANNEL_KEY_ = #{channel.key} and r.CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and r.ORDER_KEY_ = #{orderKey} and r.STATE_ = 'OPEN'
             and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
                 where p.CHANNEL_KEY_ = #{channel.key} and p.CHANNEL_TENANT_ID_ = #{channel.tenantId} and p.SCOPE_ is not null)
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_
@@ -280,7 +275,11 @@
 
     <select id="openRow" resultMap="row" flushCache="true">
         <include refid="rowOfLane"/>
-            and r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
+        from ${prefix}FLW_PUBSUB_INBOX r
+        where r.ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="r.CHANNEL_KEY_"/></include> = #{channel.key}
+            and <include refid="pubsub.unindexed"><property name="column" value="r.CHANNEL_TENANT_ID_"/></include> = #{channel.tenantId}
+            and <include refid="pubsub.unindexed"><property name="column" value="r.ORDER_KEY_"/></include> = #{orderKey}
+            and <include refid="pubsub.unindexed"><property name="column" value="r.STATE_"/></include> = 'OPEN'
     </select>
 
     <sql id="bodyBytes">coalesce(octet_length(r.PAYLOAD_), octet_length(r.PAYLOAD_BYTES_), 0) BODY_BYTES_</sql>
@@ -289,20 +288,24 @@
         <include refid="pubsub.select"/> r.ID_,
             <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_MICROS_,
             r.EVENT_KEY_, case when r.REASON_ = 'HELD_BACK' then 1 else 0 end HELD_BACK_, <include refid="bodyBytes"/>
-        from ${prefix}FLW_PUBSUB_INBOX r
+        from <include refid="pubsub.${rows}"><property name="row" value="r"/></include>
         where r.CHANNEL_KEY_ = #{lane.channel.key} and r.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
             and r.ORDER_KEY_ = #{lane.orderKey}
     </sql>
 
     <select id="nextWaiting" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
-        <include refid="position"/> and r.STATE_ = 'WAITING' and r.EVENT_KEY_ > #{afterEventKey}
+        <include refid="position"><property name="rows" value="waitingByLane"/></include>
+            and r.STATE_ = 'WAITING' and r.EVENT_KEY_ > #{afterEventKey}
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
     <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. -->
     <select id="oldest" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
-        <include refid="position"/> and r.STATE_ =
-        <choose><when test="state.name() == 'PARKED'">'PARKED'</when><otherwise>'OPEN'</otherwise></choose>
+        <choose><when test="state.name() == 'PARKED'">
+            <include refid="position"><property name="rows" value="parkedByLane"/></include> and r.STATE_ = 'PARKED'
+        </when><otherwise>
+            <include refid="position"><property name="rows" value="openByLane"/></include> and r.STATE_ = 'OPEN'
+        </otherwise></choose>
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
@@ -397,10 +400,11 @@
     -->
     <select id="waitingFor" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
         select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
-        from ${prefix}FLW_PUBSUB_MATCH_KEY k left join ${prefix}FLW_PUBSUB_INBOX i on i.ID_ = k.INBOX_ID_
+        from ${prefix}FLW_PUBSUB_MATCH_KEY k
+        <include refid="pubsub.joinMessage"><property name="on" value="i.ID_ = k.INBOX_ID_"/></include>
         where k.EVENT_KEY_ = #{eventKey} and k.CONFIGURATION_ = #{configuration} and k.INBOX_ID_ > #{after}
             and <include refid="pubsub.unindexed"><property name="column" value="i.STATE_"/></include> = 'WAITING' and i.REASON_ &lt;&gt; 'HELD_BACK'
-        order by k.EVENT_KEY_, k.CONFIGURATION_, k.INBOX_ID_ limit #{limit}
+        order by k.EVENT_KEY_, k.CONFIGURATION_, k.INBOX_ID_ <include refid="pubsub.limit"/>
     </select>
 
     <select id="countOpen" resultType="int" flushCache="true">
@@ -429,14 +433,15 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 
+    <!-- "+ 0" keeps PostgreSQL from searching for each side of the "or" and sorting the result. -->
     <select id="openFrom" resultType="long" flushCache="true">
-        <include refid="pubsub.select"/> ID_ from ${prefix}FLW_PUBSUB_INBOX
+        <include refid="pubsub.select"/> ID_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{row.channelKey} and CHANNEL_TENANT_ID_ = #{row.channelTenantId}
             and ORDER_KEY_ = #{row.orderKey} and STATE_ = 'OPEN' and EVENT_KEY_ = #{row.eventKey}
             and PUBLISHED_AT_ >= <include refid="pubsub.instant"><property name="parameter" value="row.publishedAt"/></include>
             and (PUBLISHED_AT_ > <include refid="pubsub.instant"><property name="parameter" value="row.publishedAt"/></include>
-                or ID_ >= #{row.id})
-        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ limit #{limit}
+                or ID_ + 0 >= #{row.id})
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ <include refid="pubsub.limit"/>
     </select>
 
     <update id="hold">
@@ -447,7 +452,7 @@
     </update>
 
     <select id="oldestHeldBack" resultType="long" flushCache="true">
-        select ID_ from ${prefix}FLW_PUBSUB_INBOX
+        select ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{lane.channel.key} and CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
             and ORDER_KEY_ = #{lane.orderKey} and STATE_ = 'WAITING' and EVENT_KEY_ = #{eventKey}
             and <include refid="pubsub.unindexed"><property name="column" value="REASON_"/></include> = 'HELD_BACK'
@@ -459,68 +464,79 @@
     -->
     <select id="waitingPageEnd" resultType="long" flushCache="true">
         select max(ID_) from (
-            select ID_ from ${prefix}FLW_PUBSUB_INBOX
+            select ID_ from <include refid="pubsub.waitingByReason"><property name="row" value="i"/></include>
             where STATE_ = 'WAITING' and ID_ > #{after} and REASON_ =
             <choose><when test="reason.name() == 'HELD_BACK'">'HELD_BACK'</when>
             <when test="reason.name() == 'SUSPENDED'">'SUSPENDED'</when>
             <when test="reason.name() == 'NO_EVENT_DEFINITION'">'NO_EVENT_DEFINITION'</when><otherwise>'NO_MATCH'</otherwise></choose>
-            order by STATE_, REASON_, ID_ limit #{limit}) p
+            order by STATE_, REASON_, ID_ <include refid="pubsub.limit"/>) p
     </select>
 
     <select id="waitingWithoutReason" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
-        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_ from ${prefix}FLW_PUBSUB_INBOX
-        where STATE_ = 'WAITING' and ID_ > 0 and REASON_ is null order by STATE_, REASON_, ID_ limit #{limit}
+        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_ from <include refid="pubsub.waitingByReason"><property name="row" value="i"/></include>
+        where STATE_ = 'WAITING' and ID_ > 0 and REASON_ is null order by STATE_, REASON_, ID_ <include refid="pubsub.limit"/>
     </select>
 
+    <!-- concat() keeps the planner from walking the primary key in search of the minimum. -->
+    <sql id="firstSubscription">
+        select min(concat(s.ID_, '')) from <include refid="pubsub.byConfiguration"/>
+        where s.EVENT_TYPE_ = p.EVENT_KEY_ and (p.TENANT_ID_ = '' or s.TENANT_ID_ = p.TENANT_ID_)
+    </sql>
+
     <select id="missedWakeUps" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true">
-        select k.EVENT_KEY_, k.CONFIGURATION_, min(s.ID_) ID_
-        from ${prefix}FLW_PUBSUB_MATCH_KEY k
-        join ${prefix}ACT_RU_EVENT_SUBSCR s
-            on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
-        join ${prefix}FLW_PUBSUB_INBOX i on i.ID_ = k.INBOX_ID_
-        where k.INBOX_ID_ > #{after} and k.INBOX_ID_ &lt;= #{end}
-            and <include refid="pubsub.unindexed"><property name="column" value="i.STATE_"/></include> = 'WAITING' and i.REASON_ = 'NO_MATCH'
-            and (i.TENANT_ID_ = '' or s.TENANT_ID_ = i.TENANT_ID_)
-        group by k.EVENT_KEY_, k.CONFIGURATION_, i.TENANT_ID_
+        select * from (
+            select p.EVENT_KEY_, p.CONFIGURATION_, case when p.CONFIGURATION_ = '*'
+                then (<include refid="firstSubscription"/> and s.CONFIGURATION_ is null)
+                else (<include refid="firstSubscription"/> and s.CONFIGURATION_ =
+                    <include refid="pubsub.hash"><property name="column" value="p.CONFIGURATION_"/></include>) end ID_
+            from (
+                select distinct k.EVENT_KEY_, k.CONFIGURATION_, i.TENANT_ID_ from ${prefix}FLW_PUBSUB_MATCH_KEY k
+                <include refid="pubsub.joinMessage"><property name="on" value="i.ID_ = k.INBOX_ID_"/></include>
+                where k.INBOX_ID_ > #{after} and k.INBOX_ID_ &lt;= #{end}
+                    and case when i.STATE_ = 'WAITING' and i.REASON_ = 'NO_MATCH' then 1 else 0 end = 1) p) m
+        where ID_ is not null
     </select>
 
     <select id="defined" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
         select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
-        from ${prefix}FLW_PUBSUB_INBOX i
+        from <include refid="pubsub.waitingByReason"><property name="row" value="i"/></include>
         where i.STATE_ = 'WAITING' and i.REASON_ = 'NO_EVENT_DEFINITION' and i.ID_ > #{after} and i.ID_ &lt;= #{end}
             and exists (select 1 from ${prefix}FLW_EVENT_DEFINITION d where d.KEY_ = i.EVENT_KEY_)
     </select>
 
+    <sql id="suspendedSubscriptions">
+        <include refid="pubsub.byConfiguration"/> where 2 = case when s.EXECUTION_ID_ is null
+            then (select d.SUSPENSION_STATE_ from ${prefix}ACT_RE_PROCDEF d where d.ID_ = s.PROC_DEF_ID_)
+            else (select e.SUSPENSION_STATE_ from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.EXECUTION_ID_) end
+    </sql>
+
+    <!-- Looks up subscriptions by their correlation. Those without one are read once for the whole page. -->
     <select id="activated" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
         select i.ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_
-        from ${prefix}FLW_PUBSUB_INBOX i
+        from <include refid="pubsub.waitingByReason"><property name="row" value="i"/></include>
         where i.STATE_ = 'WAITING' and i.REASON_ = 'SUSPENDED' and i.ID_ > #{after} and i.ID_ &lt;= #{end}
-            and not exists (
-                select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k
-                join ${prefix}ACT_RU_EVENT_SUBSCR s
-                    on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
-                left join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
-                left join ${prefix}ACT_RE_PROCDEF d on d.ID_ = s.PROC_DEF_ID_
-                where k.INBOX_ID_ = i.ID_
-                    and (e.SUSPENSION_STATE_ = 2 or (s.EXECUTION_ID_ is null and d.SUSPENSION_STATE_ = 2)))
-            and not exists (
-                select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY m
-                where m.INBOX_ID_ = i.ID_ and m.CONFIGURATION_ like 'message:%')
+            and (select count(*) from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.INBOX_ID_ = i.ID_ and case
+                when k.CONFIGURATION_ like 'message:%' then 1
+                when k.CONFIGURATION_ &lt;> '*' then (select count(*) from <include refid="suspendedSubscriptions"/>
+                    and s.CONFIGURATION_ = <include refid="pubsub.hash"><property name="column" value="k.CONFIGURATION_"/></include>
+                    and s.EVENT_TYPE_ = k.EVENT_KEY_)
+                when k.EVENT_KEY_ in (select s.EVENT_TYPE_ from <include refid="suspendedSubscriptions"/>
+                    and s.CONFIGURATION_ is null) then 1
+                else 0 end > 0) = 0
     </select>
 
     <select id="heldBackByNothing" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
         select h.ID_, h.CHANNEL_KEY_, h.CHANNEL_TENANT_ID_, h.ORDER_KEY_
-        from ${prefix}FLW_PUBSUB_INBOX h
+        from <include refid="pubsub.waitingByReason"><property name="row" value="h"/></include>
         where h.STATE_ = 'WAITING' and h.REASON_ = 'HELD_BACK' and h.ID_ > #{after} and h.ID_ &lt;= #{end}
-            and h.ID_ = (select w.ID_ from ${prefix}FLW_PUBSUB_INBOX w
+            and h.ID_ = (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
                 where w.CHANNEL_KEY_ = h.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = h.CHANNEL_TENANT_ID_
                     and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = h.ORDER_KEY_ and w.EVENT_KEY_ = h.EVENT_KEY_
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
                     w.PUBLISHED_AT_, w.ID_ limit 1)
-            and not exists (
-                select 1 from ${prefix}FLW_PUBSUB_INBOX o
+            and (select o.ID_ from <include refid="pubsub.openByLane"><property name="row" value="o"/></include>
                 where o.CHANNEL_KEY_ = h.CHANNEL_KEY_ and o.CHANNEL_TENANT_ID_ = h.CHANNEL_TENANT_ID_
-                    and o.ORDER_KEY_ = h.ORDER_KEY_ and o.EVENT_KEY_ = h.EVENT_KEY_ and o.STATE_ = 'OPEN')
+                    and o.ORDER_KEY_ = h.ORDER_KEY_ and o.EVENT_KEY_ = h.EVENT_KEY_ and o.STATE_ = 'OPEN' limit 1) is null
     </select>
 
 </mapper>
