@@ -295,8 +295,6 @@
       <id>bench</id>
       <properties>
         <namastack.version>1.6.0</namastack.version>
-        <transaction-outbox.version>4.2.268</transaction-outbox.version>
-        <db-scheduler.version>16.12.0</db-scheduler.version>
         <mdep.analyze.skip>true</mdep.analyze.skip>
       </properties>
       <dependencies>
@@ -309,31 +307,6 @@
           <groupId>io.namastack</groupId>
           <artifactId>namastack-outbox-starter-jdbc</artifactId>
           <version>${namastack.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.gruelbox</groupId>
-          <artifactId>transactionoutbox-core</artifactId>
-          <version>${transaction-outbox.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <!-- transactionoutbox-core's own: it is on javax.validation, Boot's versions are on jakarta.validation. -->
-        <dependency>
-          <groupId>org.hibernate.validator</groupId>
-          <artifactId>hibernate-validator</artifactId>
-          <version>6.2.1.Final</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>jakarta.validation</groupId>
-          <artifactId>jakarta.validation-api</artifactId>
-          <version>2.0.2</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.github.kagkarlsson</groupId>
-          <artifactId>db-scheduler</artifactId>
-          <version>${db-scheduler.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

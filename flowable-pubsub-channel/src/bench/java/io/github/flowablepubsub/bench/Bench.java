@@ -21,13 +21,10 @@ public final class Bench {
     private static Map<String, Program> programs() {
         Map<String, Program> programs = new LinkedHashMap<>();
         programs.put("relay", RelayBench::run);
-        programs.put("claim", ClaimBench::run);
         programs.put("wakeup", WakeUpBench::run);
         programs.put("store", StoreBench::run);
         programs.put("latency", LatencyBench::run);
         programs.put("ordered", OrderedBench::run);
-        programs.put("snapshot", SnapshotBench::run);
-        programs.put("idle", IdleBench::run);
         programs.put("send", SendBench::run);
         programs.put("console", ConsoleBench::run);
         programs.put("read", server -> ReadBench.run());

@@ -14,7 +14,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * @param source plain connections, a new one each time
  * @param postmaster the main process of its server
  */
-record Db(PGSimpleDataSource source, ProcessHandle postmaster) implements Tables {
+record Db(PGSimpleDataSource source, ProcessHandle postmaster) {
 
     /** A pool as each node has one. */
     HikariDataSource pool(int size) {
@@ -35,8 +35,7 @@ record Db(PGSimpleDataSource source, ProcessHandle postmaster) implements Tables
         return new HikariDataSource(config);
     }
 
-    @Override
-    public void sql(String... statements) throws SQLException {
+    void sql(String... statements) throws SQLException {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
@@ -54,24 +53,13 @@ record Db(PGSimpleDataSource source, ProcessHandle postmaster) implements Tables
         }
     }
 
-    @Override
-    public long number(String query) throws SQLException {
+    long number(String query) throws SQLException {
         return Long.parseLong(text(query));
     }
 
-    @Override
-    public String series(int from, int to) {
+    /** A table of one column {@code g} with these numbers. */
+    String series(int from, int to) {
         return "generate_series(" + from + ", " + to + ") g";
-    }
-
-    @Override
-    public String insertNew(String rows) {
-        return "insert into " + rows + " on conflict do nothing";
-    }
-
-    @Override
-    public void analyze(String... tables) throws SQLException {
-        sql("vacuum (analyze) " + String.join(", ", tables));
     }
 
     /** Waits until the query answers this number. */

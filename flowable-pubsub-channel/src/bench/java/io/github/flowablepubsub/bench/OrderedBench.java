@@ -6,27 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Our relay without a process engine's work behind it, against others that relay from a table. */
+/** Our relay without a process engine's work behind it, against namastack-outbox, which also preserves ordering. */
 final class OrderedBench {
 
     private static final int PER_KEY = 10;
 
-    /** Against namastack-outbox, the only other side that keeps an order. */
+    private static final List<Side> SIDES = List.of(new OurRelay(false), new OurRelay(true), new Namastack());
     private static final double TARGET = 1.5;
 
     private OrderedBench() {}
-
-    private static List<Side> sides(int nodes) {
-        List<Side> sides =
-                new ArrayList<>(List.of(new OurRelay(false), new OurRelay(true), new Namastack(), new DbScheduler()));
-        sides.add(new TransactionOutboxSide(false));
-        if (nodes == 1) {
-            sides.add(new TransactionOutboxSide(true));
-        }
-        List<String> wanted = Settings.names("others", List.of(""));
-        sides.removeIf(side -> !(side instanceof OurRelay) && wanted.stream().noneMatch(side.name()::startsWith));
-        return sides;
-    }
 
     static Report run(Postgres server) throws Exception {
         int rows = Settings.number("rows", 10_000);
@@ -48,10 +36,9 @@ final class OrderedBench {
                 "target: at least " + TARGET);
         for (String count : Settings.names("nodes", List.of("1", "2"))) {
             int nodes = Integer.parseInt(count);
-            List<Side> sides = sides(nodes);
             Map<Side, List<Side.Run>> runs = new LinkedHashMap<>();
             for (int round = 0; round <= rounds; round++) {
-                for (Side side : sides) {
+                for (Side side : SIDES) {
                     List<String> sample = round == 0 ? warmUp : keys;
                     Db db = server.create();
                     Side.Run run = side.run(db, nodes, threads, sample);
@@ -71,8 +58,7 @@ final class OrderedBench {
                         "Each round every side once, in turn, on an empty database; medians. The first round only warms"
                                 + " up. Rows are stored beforehand; the clock runs from the start of the nodes (sides that hand"
                                 + " over, and namastack-outbox: from the commit that makes the rows visible) to the last row.")
-                .note("Verdicts and ratio are of ours with lanes found by sweeps, as all nodes find them that way.")
-                .note("transaction-outbox: the newest version that the build's registry serves has no ordered mode.");
+                .note("Verdicts and ratio are of ours with lanes found by sweeps, as all nodes find them that way.");
     }
 
     private static void add(Report report, int nodes, int rows, Map<Side, List<Side.Run>> runs) {

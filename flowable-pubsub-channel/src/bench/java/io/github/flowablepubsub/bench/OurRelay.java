@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
@@ -31,7 +30,7 @@ import javax.sql.DataSource;
 record OurRelay(boolean handedOver) implements Side {
 
     /** The default. */
-    static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
 
     @Override
     public String name() {
@@ -92,19 +91,15 @@ record OurRelay(boolean handedOver) implements Side {
         }
     }
 
-    private SweptRelay relay(Node node, int threads, Countdown countdown) {
-        return relay(node, threads, key -> countdown.one());
-    }
-
     /** A relay whose deliveries do nothing. */
-    static SweptRelay relay(Node node, int threads, Consumer<String> done) {
+    private static SweptRelay relay(Node node, int threads, Countdown countdown) {
         var context = new DeliveryContext(
                 node.transactions(),
                 node.channels(),
                 new Nothing(node),
                 new CompositeFailureClassifier(FailureClassifier.standard()),
                 new RunningDeliveries(Duration.ofMinutes(1), Duration.ZERO),
-                new DeliveryReporter(new EventPublisher(List.of(), Node.done(done))));
+                new DeliveryReporter(new EventPublisher(List.of(), Node.done(key -> countdown.one()))));
         var capacity = new NodeCapacity(new Concurrency(threads, threads, threads), Long.MAX_VALUE, node.channels());
         var reader = new MessageReader(
                 new EventDefinitions(node.eventRegistry()),

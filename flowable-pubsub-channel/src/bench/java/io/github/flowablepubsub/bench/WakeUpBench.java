@@ -78,7 +78,7 @@ final class WakeUpBench {
             none.block(empty, "warm");
             many.block(full, "warm");
             // Not before the start: deploying the event wakes every message that waits for it.
-            Fill.of(full).waiting(waiting);
+            Fill.waiting(full, waiting);
             full.sql("vacuum analyze");
             none.millis.clear();
             many.millis.clear();
