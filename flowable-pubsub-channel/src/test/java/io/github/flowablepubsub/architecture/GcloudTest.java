@@ -13,6 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -76,27 +77,7 @@ class GcloudTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void gcloudKnowsTheCommands(String script, @TempDir Path bin) throws Exception {
-        Path calls = bin.resolve("calls");
-        Path gcloud = Files.writeString(
-                bin.resolve("gcloud"),
-                """
-                #!/bin/sh
-                printf '%s\\n' "$@" '' >> "$(dirname "$0")/calls"
-                case "$*" in
-                  *schemaSettings*) echo projects/sample/schemas/order ;;
-                  *'value(type)'*) echo AVRO ;;
-                  *) echo 123456789 ;;
-                esac
-                """);
-        assertThat(gcloud.toFile().setExecutable(true)).isTrue();
-        ProcessBuilder bash = new ProcessBuilder("bash", "-euc", script)
-                .directory(Path.of("..").toFile());
-        bash.environment().merge("PATH", bin + ":", (path, first) -> first + path);
-        Process process = bash.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-
-        for (String call : Splitter.on("\n\n").omitEmptyStrings().split(Files.readString(calls))) {
+        for (String call : calls(script, bin)) {
             List<String> flags = call.lines()
                     .filter(word -> word.startsWith("--"))
                     .map(word -> word.replaceFirst("=.*", ""))
@@ -116,5 +97,38 @@ class GcloudTest {
                             .map(flag -> flag.replace("!", ""))
                             .toList());
         }
+    }
+
+    @Test
+    void theSetUpLetsTheAppReadTheAvroSchemaInItsProject(@TempDir Path bin) throws Exception {
+        assertThat(calls("docs/setup/pubsub.sh shop orders orders-sub app@example.org", bin))
+                .map(call -> call.replace('\n', ' '))
+                .contains(
+                        "pubsub topics add-iam-policy-binding orders --member=serviceAccount:app@example.org --role=roles/pubsub.viewer",
+                        "projects add-iam-policy-binding sample --member=serviceAccount:app@example.org --role=roles/pubsub.viewer --condition=None");
+    }
+
+    /** Runs the script with a stand-in for gcloud, and returns its calls with one argument per line. */
+    private static List<String> calls(String script, Path bin) throws Exception {
+        Path calls = bin.resolve("calls");
+        Path gcloud = Files.writeString(
+                bin.resolve("gcloud"),
+                """
+                #!/bin/sh
+                printf '%s\\n' "$@" '' >> "$(dirname "$0")/calls"
+                case "$*" in
+                  *schemaSettings*) echo projects/sample/schemas/order ;;
+                  *'value(type)'*) echo AVRO ;;
+                  *) echo 123456789 ;;
+                esac
+                """);
+        assertThat(gcloud.toFile().setExecutable(true)).isTrue();
+        ProcessBuilder bash = new ProcessBuilder("bash", "-euc", script)
+                .directory(Path.of("..").toFile());
+        bash.environment().merge("PATH", bin + ":", (path, first) -> first + path);
+        Process process = bash.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return Splitter.on("\n\n").omitEmptyStrings().splitToList(Files.readString(calls));
     }
 }

@@ -1,0 +1,35 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** H2 stands in for the server, of which the check asks only {@code version()}. */
+class MinimumDatabaseTest {
+
+    @Test
+    void mySql5IsRefusedWithTheMinimumVersion() {
+        assertThatThrownBy(() -> check("5.7.44-log")).hasMessageContaining("MySQL 8.0 or later, but found 5.7.44");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8.0.33", "11.4.5-MariaDB", "5.5.5-11.4.5-MariaDB"})
+    void laterServersAreAccepted(String version) {
+        assertThatCode(() -> check(version)).doesNotThrowAnyException();
+    }
+
+    private static void check(String version) throws SQLException {
+        try (Connection server = DriverManager.getConnection("jdbc:h2:mem:");
+                Statement statement = server.createStatement()) {
+            statement.execute("create alias version as 'String version() { return \"" + version + "\"; }'");
+            MinimumDatabase.check("mysql", server);
+        }
+    }
+}
