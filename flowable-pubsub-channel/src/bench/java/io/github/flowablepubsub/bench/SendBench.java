@@ -6,6 +6,7 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.server.PubSubServer;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.flowable.engine.ManagementService;
 import org.flowable.eventregistry.api.OutboundEvent;
 import org.flowable.eventregistry.api.OutboundEventChannelAdapter;
@@ -49,21 +49,24 @@ final class SendBench {
         void send() throws Exception;
     }
 
+    /** Prepares a round. */
+    private interface Sends {
+        List<Send> prepare(int events) throws SQLException;
+    }
+
     /**
      * A way to send events.
      *
-     * @param next prepares the sending of one
      * @param rates events a second, of each round
      * @param millis of each event
      */
-    private record Side(String name, Supplier<Send> next, List<Double> rates, Collection<Double> millis) {
-        Side(String name, Supplier<Send> next) {
+    private record Side(String name, Sends next, List<Double> rates, Collection<Double> millis) {
+        Side(String name, Sends next) {
             this(name, next, new ArrayList<>(), new ConcurrentLinkedQueue<>());
         }
 
         void round(ExecutorService threads, int messages) throws Exception {
-            List<Callable<Double>> sends = Stream.generate(next)
-                    .limit(messages)
+            List<Callable<Double>> sends = next.prepare(messages).stream()
                     .<Callable<Double>>map(send -> () -> {
                         long start = System.nanoTime();
                         send.send();
@@ -103,15 +106,17 @@ final class SendBench {
         int threads = Settings.number("threads", 4);
         ExecutorService executor = Executors.newFixedThreadPool(threads);
         Bare bare = new Bare();
+        Db ourDb = server.create();
+        Db stockDb = server.create();
+        Db publishingDb = server.create();
         try (PubSubServer pubsub = PubSubServer.start();
                 TopicAdminClient client = PubSubConnection.toEmulator(PubSubServer.PROJECT, pubsub.endpoint())
                         .publisher();
                 Node ours = Node.start(
-                        server.create().pool(threads + 6),
-                        new PubSubEngineConfigurator(Node.settings(pubsub.endpoint())));
-                Node stock = Node.start(server.create().pool(threads + 6), PubSubEngineConfigurator.disabled());
+                        ourDb.pool(threads + 6), new PubSubEngineConfigurator(Node.settings(pubsub.endpoint())));
+                Node stock = Node.start(stockDb.pool(threads + 6), PubSubEngineConfigurator.disabled());
                 Node publishing = Node.start(
-                        server.create().pool(threads + 6), PubSubEngineConfigurator.disabled(), Map.of("bare", bare))) {
+                        publishingDb.pool(threads + 6), PubSubEngineConfigurator.disabled(), Map.of("bare", bare))) {
             String topic = pubsub.createTopic(TOPIC);
             PubsubMessage message = PubsubMessage.newBuilder()
                     .setData(ByteString.copyFromUtf8("{\"auftragId\":\"4711\"}"))
@@ -119,11 +124,13 @@ final class SendBench {
             Send publish = () -> client.publish(topic, List.of(message));
             bare.publish = () -> client.publish(topic, List.of(message));
             List<Side> sides = List.of(
-                    new Side("ours: the task publishes", jobs(ours, PUBSUB, TO_CHANNEL, () -> {})),
+                    new Side("ours: the task publishes", jobs(ourDb, ours, PUBSUB, TO_CHANNEL, () -> {})),
                     new Side(
                             "a bare publish, then a task to Flowable's in-memory channel",
-                            jobs(stock, null, "<flowable:systemChannel/>", publish)),
-                    new Side("the task does a bare publish", jobs(publishing, BARE, TO_CHANNEL, () -> {})));
+                            jobs(stockDb, stock, null, "<flowable:systemChannel/>", publish)),
+                    new Side(
+                            "the task does a bare publish",
+                            jobs(publishingDb, publishing, BARE, TO_CHANNEL, () -> {})));
             for (int round = 1 - WARM_UP; round <= rounds; round++) {
                 if (round == 1) {
                     sides.forEach(Side::clear);
@@ -163,8 +170,8 @@ final class SendBench {
                         + WARM_UP + " rounds before only warm up.");
     }
 
-    /** Deploys a process whose task sends so; starts an instance, whose job is then executed, after what comes first. */
-    private static Supplier<Send> jobs(Node node, @Nullable String channel, String where, Send first) {
+    /** Deploys a process whose task sends so; a round starts instances, and executes each one's job after what comes first. */
+    private static Sends jobs(Db db, Node node, @Nullable String channel, String where, Send first) {
         String key = channel == null ? "innen" : "aussen";
         var deployment = node.engine
                 .getRepositoryService()
@@ -196,20 +203,17 @@ final class SendBench {
         }
         deployment.deploy();
         ManagementService management = node.engine.getManagementService();
-        return () -> {
-            String instance = node.engine
+        return events -> {
+            IntStream.range(0, events).parallel().forEach(i -> node.engine
                     .getRuntimeService()
-                    .startProcessInstanceByKey(key, Map.of("auftragId", "4711"))
-                    .getId();
-            String job = management
-                    .createJobQuery()
-                    .processInstanceId(instance)
-                    .singleResult()
-                    .getId();
-            return () -> {
-                first.send();
-                management.executeJob(job);
-            };
+                    .startProcessInstanceByKey(key, Map.of("auftragId", "4711")));
+            db.sql("vacuum analyze", "checkpoint"); // Flowable's own statements need fresh statistics
+            return management.createJobQuery().list().stream()
+                    .<Send>map(job -> () -> {
+                        first.send();
+                        management.executeJob(job.getId());
+                    })
+                    .toList();
         };
     }
 }
