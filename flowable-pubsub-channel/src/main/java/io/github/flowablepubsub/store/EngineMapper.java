@@ -112,7 +112,7 @@ public interface EngineMapper {
      * Finds the process variables of these instances, once for each BPMN message that an instance subscribes to and
      * that has waiting inbox rows.
      */
-    List<Variable> variables(Collection<String> instances);
+    List<Variable> variables(@Param("many") Collection<String> instances);
 
     /** Finds message start events of these process definitions. */
     List<Start> startsOf(Collection<String> definitionIds);

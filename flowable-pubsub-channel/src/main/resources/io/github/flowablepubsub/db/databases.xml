@@ -56,14 +56,14 @@
     <sql id="ago" databaseId="mysql"><include refid="pubsub.time"><property name="micros" value="(cast(unix_timestamp(current_timestamp(6)) * 1000000 as signed) - ${micros})"/></include></sql>
 
     <!--
-        Keeps PostgreSQL from using an index for a condition that only filters rows found by another column. Its
+        Keeps the planner from using an index for a condition that only filters rows found by another column. PostgreSQL's
         statistics show the partial indexes of open and waiting rows as almost empty, so it rates a full scan of one as
         cheap as a primary key lookup. A long transaction can fill them with dead tuples, so only statements that also
         restrict their other columns may use them.
     -->
     <sql id="unindexed" databaseId="h2">${column}</sql>
     <sql id="unindexed" databaseId="postgres">(${column} || '')</sql>
-    <sql id="unindexed" databaseId="mysql">${column}</sql>
+    <sql id="unindexed" databaseId="mysql">concat(${column}, '')</sql>
 
     <!--
         A match key's "column" in a comparison with the engine's CONFIGURATION_, a hash. MySQL uses no index on that
@@ -175,14 +175,18 @@
     </sql>
 
     <!--
-        Outer-joins the message "i" that a unique key in the condition "on" finds. The subquery leaves PostgreSQL no join
-        order or method but one lookup per row.
+        Outer-joins the rows of a "table" that an index finds by the condition "on", under the alias "row". The subquery
+        leaves PostgreSQL no join order or method but one lookup per row.
     -->
-    <sql id="joinMessage" databaseId="h2">left join ${prefix}FLW_PUBSUB_INBOX i on ${on}</sql>
-    <sql id="joinMessage" databaseId="postgres">
-        left join lateral (select * from ${prefix}FLW_PUBSUB_INBOX i where ${on} offset 0) i on true
+    <sql id="lookUp" databaseId="h2">left join ${prefix}${table} ${row} on ${on}</sql>
+    <sql id="lookUp" databaseId="postgres">
+        left join lateral (select * from ${prefix}${table} ${row} where ${on} offset 0) ${row} on true
     </sql>
-    <sql id="joinMessage" databaseId="mysql">left join ${prefix}FLW_PUBSUB_INBOX i on ${on}</sql>
+    <sql id="lookUp" databaseId="mysql">left join ${prefix}${table} ${row} on ${on}</sql>
+
+    <sql id="joinMessage">
+        <include refid="pubsub.lookUp"><property name="table" value="FLW_PUBSUB_INBOX"/><property name="row" value="i"/></include>
+    </sql>
 
     <!--
         Limits a page that is in index order to the parameter "limit". The subquery hides the value from PostgreSQL, which

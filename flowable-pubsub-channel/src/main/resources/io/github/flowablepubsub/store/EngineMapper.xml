@@ -3,12 +3,24 @@
 <mapper namespace="io.github.flowablepubsub.store.EngineMapper">
 
     <!--
-        Joins the execution "e" of a subscription "s", and its definition "d". A migration can leave the old definition
-        id on the subscription, so that one counts only for a start event.
+        Selects the process variables "v" for the subscriptions "s" to BPMN messages that have waiting inbox rows. The
+        definition "d" is that of the execution "e", because a migration can leave the old id on the subscription.
     -->
-    <sql id="executionAndDefinition">
-        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.EXECUTION_ID_
-        join ${prefix}ACT_RE_PROCDEF d on d.ID_ = e.PROC_DEF_ID_
+    <sql id="awaitedVariables">
+        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_, s.ID_
+        from (<include refid="${subscriptions}"/>
+            and (select k.INBOX_ID_ from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = r.EVENT_NAME_
+                order by k.EVENT_KEY_, k.CONFIGURATION_ limit 1) is not null) s
+        <include refid="pubsub.lookUp">
+            <property name="table" value="ACT_RU_EXECUTION"/><property name="row" value="e"/><property name="on" value="e.ID_ = s.EXECUTION_ID_"/>
+        </include>
+        <include refid="pubsub.lookUp">
+            <property name="table" value="ACT_RE_PROCDEF"/><property name="row" value="d"/><property name="on" value="d.ID_ = e.PROC_DEF_ID_"/>
+        </include>
+        <include refid="pubsub.lookUp">
+            <property name="table" value="ACT_RU_VARIABLE"/><property name="row" value="v"/><property name="on" value="v.EXECUTION_ID_ = s.PROC_INST_ID_"/>
+        </include>
+        where d.KEY_ is not null and v.TASK_ID_ is null and v.TYPE_ in ('string', 'integer', 'long', 'boolean', 'double')
     </sql>
 
     <!--
@@ -110,16 +122,17 @@
             <if test="tenantId != null and tenantId != ''">and s.TENANT_ID_ = #{tenantId}</if>
     </select>
 
-    <select id="variables" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
-        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_, s.ID_
-        from ${prefix}ACT_RU_EVENT_SUBSCR s
-        <include refid="executionAndDefinition"/>
-        join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
-        where s.PROC_INST_ID_ in
-            <foreach collection="instances" item="id" open="(" separator="," close=")">#{id}</foreach>
-            and s.EVENT_TYPE_ = 'message'
-            and exists (select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = s.EVENT_NAME_)
-            and v.TASK_ID_ is null and v.TYPE_ in ('string', 'integer', 'long', 'boolean', 'double')
+    <sql id="ofInstances">
+        select r.* from
+        <include refid="pubsub.byKeys">
+            <property name="table" value="ACT_RU_EVENT_SUBSCR"/><property name="column" value="PROC_INST_ID_"/>
+            <property name="columns" value="*"/><property name="scope" value="EVENT_TYPE_ = 'message'"/>
+            <property name="hint" value=""/>
+        </include>
+    </sql>
+
+    <select id="variables" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        <include refid="awaitedVariables"><property name="subscriptions" value="ofInstances"/></include>
     </select>
 
     <select id="startsOf" resultType="io.github.flowablepubsub.store.EngineMapper$Start" flushCache="true">
@@ -145,14 +158,13 @@
             order by ID_ limit #{limit}) p
     </select>
 
+    <sql id="ofPage">
+        select r.* from ${prefix}ACT_RU_EVENT_SUBSCR r where r.ID_ > #{after} and r.ID_ &lt;= #{end} and r.EVENT_TYPE_ = 'message'
+    </sql>
+
     <select id="variablesWithin" resultType="io.github.flowablepubsub.store.EngineMapper$Variable" flushCache="true">
-        select s.EVENT_NAME_, d.KEY_, v.NAME_, v.TYPE_, v.TEXT_, v.LONG_, v.DOUBLE_, s.ID_
-        from ${prefix}ACT_RU_EVENT_SUBSCR s
-        <include refid="executionAndDefinition"/>
-        join ${prefix}ACT_RU_VARIABLE v on v.EXECUTION_ID_ = s.PROC_INST_ID_
-        where s.ID_ > #{after} and s.ID_ &lt;= #{end} and s.EVENT_TYPE_ = 'message' and e.SUSPENSION_STATE_ = 1
-            and exists (select 1 from ${prefix}FLW_PUBSUB_MATCH_KEY k where k.EVENT_KEY_ = s.EVENT_NAME_)
-            and v.TASK_ID_ is null and v.TYPE_ in ('string', 'integer', 'long', 'boolean', 'double') and v.NAME_ in
+        <include refid="awaitedVariables"><property name="subscriptions" value="ofPage"/></include>
+            and e.SUSPENSION_STATE_ = 1 and v.NAME_ in
             <foreach collection="names" item="name" open="(" separator="," close=")">#{name}</foreach>
     </select>
 

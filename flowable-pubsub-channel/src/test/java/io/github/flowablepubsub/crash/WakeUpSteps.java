@@ -10,9 +10,9 @@ final class WakeUpSteps {
     enum Waker {
         SUBSCRIPTION("insert into act_ru_event_subscr", "select configuration_ from flw_pubsub_match_key"),
         /** Of a plain message. */
-        MESSAGE_SUBSCRIPTION("insert into act_ru_event_subscr", "k.event_key_ = s.event_name_"),
+        MESSAGE_SUBSCRIPTION("insert into act_ru_event_subscr", "k.event_key_ = r.event_name_"),
         /** By which a plain message finds its instance. */
-        VARIABLE("act_ru_variable set", "k.event_key_ = s.event_name_"),
+        VARIABLE("act_ru_variable set", "k.event_key_ = r.event_name_"),
         /** Of a suspended instance. */
         ACTIVATION("update act_ru_execution", "select configuration_ from flw_pubsub_match_key");
 
