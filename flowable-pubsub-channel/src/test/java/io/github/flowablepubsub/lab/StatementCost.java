@@ -110,6 +110,23 @@ public final class StatementCost {
         }
     }
 
+    /**
+     * Returns a running total of the rows and index entries that a connection has read. On PostgreSQL, only differences
+     * within one transaction are meaningful. Not for H2.
+     */
+    public static long rowsRead(TestDatabase kind, Connection connection) throws SQLException {
+        try (Statement counters = connection.createStatement()) {
+            if (kind == TestDatabase.MARIADB) {
+                return handlerReads(counters);
+            }
+            try (ResultSet result = counters.executeQuery("select sum(pg_stat_get_xact_tuples_returned(oid))"
+                    + " from pg_class where relnamespace = cast(current_schema() as regnamespace)")) {
+                result.next();
+                return result.getLong(1);
+            }
+        }
+    }
+
     private static long handlerReads(Statement counters) throws SQLException {
         long reads = 0;
         try (ResultSet result = counters.executeQuery("show session status like 'Handler_read%'")) {

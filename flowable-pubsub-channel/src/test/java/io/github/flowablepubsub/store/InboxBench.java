@@ -48,7 +48,11 @@ public final class InboxBench implements AutoCloseable {
     private final AtomicInteger channels = new AtomicInteger();
 
     public InboxBench(TestDatabase kind) {
-        this.database = kind.createHostile();
+        this(kind.createHostile());
+    }
+
+    InboxBench(Database database) {
+        this.database = database;
         this.node = Node.start(
                 database, Node.settings("127.0.0.1:9").setRelayEnabled(false).setSweepInterval(Duration.ofHours(1)));
         node.pubsub.stop(); // nor does it walk over jobs

@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
+class StatisticsMariaDbTest extends StatisticsContract {
+
+    StatisticsMariaDbTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

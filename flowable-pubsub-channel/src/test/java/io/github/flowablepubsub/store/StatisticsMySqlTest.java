@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("once")
+@ExtendWith(OnMySql.class)
+@Tag("extended")
+class StatisticsMySqlTest extends StatisticsContract {
+
+    StatisticsMySqlTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("once") // on one Flowable line, see .ci/run
+@Tag("extended")
+class StatisticsPostgres14Test extends StatisticsContract {
+
+    StatisticsPostgres14Test() {
+        super(TestDatabase.POSTGRES_14);
+    }
+}
