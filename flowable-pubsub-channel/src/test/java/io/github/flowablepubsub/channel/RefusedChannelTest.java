@@ -214,8 +214,8 @@ class RefusedChannelTest {
                         """
                         Pub/Sub channel "orders" is refused for 3 reasons:
                          - correlation.messageName: is missing; needed: Name of the BPMN message.
-                         - correlation.processDefinitionKey: is missing; needed: Key of the process definition whose receivers \
-                        count.
+                         - correlation.processDefinitionKey: is missing; needed: Key of the process definition whose instances \
+                        may receive the message.
                          - correlation.variable: is missing; needed: Process variable that is compared with the event's \
                         correlation parameter.""");
         assertThat(files.refusal(fileWith("'correlation': {'variable': ' ', 'mesageName': 'b'}")))
