@@ -27,13 +27,7 @@ class CaseOrdersTest {
     @Test
     void aCaseIsOverdue_andItsTimelineNamesThePlanItem() {
         try (CaseLab lab = new CaseLab(Map.of())) {
-            lab.server.createTopic("cases");
-            lab.server.createSubscription("cases-sub", "cases");
-            lab.node.deployEvents(Map.of(
-                    "c.channel",
-                    Models.channel("cases-sub", "{\"expectWithin\": \"PT0.001S\"}"),
-                    "e.event",
-                    Models.event("auftragAbgeschlossen")));
+            deployChannels(lab, "{\"expectWithin\": \"PT0.001S\"}");
             lab.deployCase(CaseTest.waiting("delivery", "auftragAbgeschlossen", "<humanTask id=\"danach\"/>"));
             String instance = lab.startCase("delivery", "A-1");
             PubSubInboxService inbox = lab.node.pubsub.inbox();
@@ -124,17 +118,21 @@ class CaseOrdersTest {
         }
     }
 
-    /** The case {@code helper} and the process {@code helps} use no channel, but a case that does calls them. */
-    private static void deployCasesThatPick(CaseLab lab) {
+    private static void deployChannels(CaseLab lab, String policy) {
         lab.server.createTopic("cases");
         lab.server.createSubscription("cases-sub", "cases");
         lab.node.deployEvents(Map.of(
                 "c.channel",
-                Models.channel("cases-sub", "{}"),
+                Models.channel("cases-sub", policy),
                 "out.channel",
                 "{\"key\": \"out\", \"channelType\": \"outbound\", \"type\": \"pubsub\", \"topic\": \"cases\"}",
                 "e.event",
                 Models.event("auftragAbgeschlossen")));
+    }
+
+    /** The case {@code helper} and the process {@code helps} use no channel, but a case that does calls them. */
+    private static void deployCasesThatPick(CaseLab lab) {
+        deployChannels(lab, "{}");
         lab.node.deployProcess(
                 """
                 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:flowable="http://flowable.org/bpmn" targetNamespace="test">
