@@ -79,6 +79,6 @@ class MessageCostTest {
     }
 
     private static long wakeUp(StatementCost cost, String instance) {
-        return cost.of(EngineMapper.class, "variables", Map.of("instances", List.of(instance)));
+        return cost.of(EngineMapper.class, "variables", Map.of("many", List.of(instance)));
     }
 }

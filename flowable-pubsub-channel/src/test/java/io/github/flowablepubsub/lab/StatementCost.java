@@ -12,7 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
-import org.apache.ibatis.scripting.defaults.DefaultParameterHandler;
 import org.apache.ibatis.session.SqlSession;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -50,7 +49,7 @@ public final class StatementCost {
                 bench.database.kind(),
                 connection,
                 bound.getSql(),
-                new DefaultParameterHandler(mapped, parameter, bound)::setParameters);
+                mapped.getLang().createParameterHandler(mapped, parameter, bound)::setParameters);
     }
 
     /** Runs a statement. */
