@@ -120,6 +120,8 @@ record Explanation(
             return because(
                     "It is being delivered, and a process step is still running.",
                     "Wait. If its node has died, another one takes over.");
+        } else if (message.nextAttempt() == null) {
+            return released();
         } else if (next.plus(USUAL_DELAY).isAfter(message.now())) {
             return because("It is queued for delivery.", "There is nothing to do.");
         }
@@ -128,9 +130,13 @@ record Explanation(
                 "Check in the application's health that a node runs the relay, and whether it has a backlog.");
     }
 
+    private Diagnosis released() {
+        return because("Nothing holds it back any more.", "It continues within about a minute, by default.");
+    }
+
     private Diagnosis waiting() {
         if (message.heldBack()) {
-            return because("Nothing holds it back any more.", "It continues within about a minute, by default.");
+            return released();
         } else if (is(Reason.SUSPENDED)) {
             return because(
                     message.error() == null ? "Its receiver is suspended." : Texts.printable(message.error()) + ".",

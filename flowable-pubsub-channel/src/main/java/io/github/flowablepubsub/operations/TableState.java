@@ -47,6 +47,9 @@ public final class TableState {
     /** The maximum number of rows that are counted for each channel and state. */
     public static final int MAX_ROWS = 100_000;
 
+    /** The maximum number of a channel's open rows that are searched for those behind a row in backoff. */
+    private static final int MAX_AGED = 5_000;
+
     /** How many channels are searched for in the table, in addition to the deployed ones. */
     private static final int MAX_CHANNELS = 200;
 
@@ -186,7 +189,11 @@ public final class TableState {
         }
         counts.forEach(count -> rows.merge(new Rows(count.channelKey(), count.state()), count.rows(), Long::sum));
         Map<MessageState, Duration> oldest = new EnumMap<>(MessageState.class);
-        for (Oldest one : table.oldest(known)) {
+        List<Oldest> ages = new ArrayList<>(table.oldest(known));
+        if (!known.isEmpty() && counts.stream().anyMatch(count -> count.state() == MessageState.OPEN)) {
+            ages.addAll(table.oldestUnscheduled(known, MAX_AGED));
+        }
+        for (Oldest one : ages) {
             Duration age = Duration.of(Math.max(0, one.age()), ChronoUnit.MICROS);
             oldest.merge(one.state(), age, (a, b) -> a.compareTo(b) > 0 ? a : b);
         }

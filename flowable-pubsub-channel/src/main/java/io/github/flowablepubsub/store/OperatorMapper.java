@@ -120,6 +120,12 @@ public interface OperatorMapper {
     List<Oldest> oldest(Collection<ChannelId> channels);
 
     /**
+     * Returns the longest time that an open row has stood behind one in backoff: since its receipt, or since that row
+     * began to fail if that was later. Reads up to the limit of each channel's open rows, and skips paused channels.
+     */
+    List<Oldest> oldestUnscheduled(Collection<ChannelId> channels, int limit);
+
+    /**
      * Returns the next channel key in the inbox beyond {@code after}; null if there is none. Repeated calls list the
      * channels without a table scan.
      */

@@ -66,6 +66,14 @@
     <sql id="unindexed" databaseId="mysql">concat(${column}, '')</sql>
 
     <!--
+        Holds for every order key, and lets the planner use an index whose condition names that column. MySQL needs none,
+        and would pad the empty string with spaces, which sort after control characters.
+    -->
+    <sql id="anyOrderKey" databaseId="h2">ORDER_KEY_ >= ''</sql>
+    <sql id="anyOrderKey" databaseId="postgres">ORDER_KEY_ >= ''</sql>
+    <sql id="anyOrderKey" databaseId="mysql">true</sql>
+
+    <!--
         A match key's "column" in a comparison with the engine's CONFIGURATION_, a hash. MySQL uses no index on that
         column for a value of a wider character set, and the engine's tables have a narrower one than ours.
     -->

@@ -151,10 +151,15 @@
         from ${prefix}ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.version'
     </select>
 
+    <sql id="afterOrderKey">
+        <choose><when test="after.isEmpty()"><include refid="pubsub.anyOrderKey"/></when>
+        <otherwise>ORDER_KEY_ > #{after}</otherwise></choose>
+    </sql>
+
     <select id="nextOrderKey" resultType="string" flushCache="true">
         select ORDER_KEY_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
-            and ORDER_KEY_ > #{after}
+            and <include refid="afterOrderKey"/>
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit 1
     </select>
 
@@ -186,7 +191,7 @@
         select ORDER_KEY_, count(*) ROWS_, count(NEXT_ATTEMPT_) SCHEDULED_ from (
             select ORDER_KEY_, NEXT_ATTEMPT_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = 'OPEN'
-                and ORDER_KEY_ > #{after}
+                and <include refid="afterOrderKey"/>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_ <include refid="pubsub.limit"/>) p
         group by ORDER_KEY_ order by ORDER_KEY_
     </select>

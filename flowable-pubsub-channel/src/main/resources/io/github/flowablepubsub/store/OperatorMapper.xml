@@ -137,7 +137,7 @@
         <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
             <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_, max(ID_) NEWEST_
         from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
-            where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = '${state}' and ORDER_KEY_ >= ' '
+            where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = '${state}' and <include refid="pubsub.anyOrderKey"/>
             limit #{limit}) g
         group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
     </select>
@@ -193,7 +193,7 @@
     </select>
 
     <!--
-        ORDER_KEY_ >= ' ' holds for every row. It implies the condition of PostgreSQL's partial indexes, and so lets
+        <include refid="pubsub.anyOrderKey"/> holds for every row. It implies the condition of PostgreSQL's partial indexes, and so lets
         the planner use them. A plain "is not null" does not reliably do that.
     -->
     <select id="countUnfinished" resultType="io.github.flowablepubsub.store.OperatorMapper$Count" flushCache="true">
@@ -201,13 +201,13 @@
         select max(CHANNEL_KEY_) CHANNEL_KEY_, 'OPEN' STATE_, count(*) ROWS_ from (
             select CHANNEL_KEY_ from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
-                and STATE_ = 'OPEN' and ORDER_KEY_ >= ' '
+                and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ <include refid="pubsub.limit"/>) o_${i} having count(*) > 0
         union all
         select max(CHANNEL_KEY_) CHANNEL_KEY_, 'WAITING' STATE_, count(*) ROWS_ from (
             select CHANNEL_KEY_ from <include refid="pubsub.waitingByLane"><property name="row" value="i"/></include>
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
-                and STATE_ = 'WAITING' and ORDER_KEY_ >= ' '
+                and STATE_ = 'WAITING' and <include refid="pubsub.anyOrderKey"/>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ <include refid="pubsub.limit"/>) w_${i} having count(*) > 0
         </foreach>
     </select>
@@ -217,7 +217,7 @@
             select max(CHANNEL_KEY_) CHANNEL_KEY_, 'PARKED' STATE_, count(*) ROWS_ from (
                 select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX
                 <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_LANE)</if>
-                where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId} and STATE_ = 'PARKED' and ORDER_KEY_ >= ' '
+                where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId} and STATE_ = 'PARKED' and <include refid="pubsub.anyOrderKey"/>
                 order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_ limit #{limit}) p_${i}
             having count(*) > 0
         </foreach>
@@ -237,6 +237,11 @@
             order by STATE_, REASON_, ID_ limit 1) w_${reason}
     </sql>
 
+    <sql id="isNotPaused">
+        not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
+            where p.CHANNEL_KEY_ = #{c.key} and p.CHANNEL_TENANT_ID_ = #{c.tenantId} and p.SCOPE_ is not null)
+    </sql>
+
     <select id="oldest" resultType="io.github.flowablepubsub.store.OperatorMapper$Oldest" flushCache="true">
         <include refid="pubsub.select"/> 'PARKED' STATE_, <include refid="age"/> from (
             select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX <include refid="byState"/> where STATE_ = 'PARKED'
@@ -250,10 +255,24 @@
             select NEXT_ATTEMPT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
             where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
                 and STATE_ = 'OPEN' and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
-            and not exists (select 1 from ${prefix}FLW_PUBSUB_PAUSE p
-                where p.CHANNEL_KEY_ = #{c.key} and p.CHANNEL_TENANT_ID_ = #{c.tenantId} and p.SCOPE_ is not null)
+                and <include refid="isNotPaused"/>
             order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ limit 1) o_${i}
         </foreach>
+    </select>
+
+    <select id="oldestUnscheduled" resultType="io.github.flowablepubsub.store.OperatorMapper$Oldest" flushCache="true">
+        <include refid="pubsub.select"/> 'OPEN' STATE_, <include refid="age"/> from (
+            <foreach collection="channels" item="c" index="i" separator=" union all ">
+            select greatest(min(UNSCHEDULED_), coalesce(min(FAILED_SINCE_), min(UNSCHEDULED_))) AT_ from (
+                select ORDER_KEY_, FAILED_SINCE_, case when NEXT_ATTEMPT_ is null then RECEIVED_AT_ end UNSCHEDULED_
+                from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
+                where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
+                    and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/> and <include refid="isNotPaused"/>
+                order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_
+                <include refid="pubsub.limit"/>) o_${i}
+            group by ORDER_KEY_ having count(UNSCHEDULED_) > 0
+            </foreach>
+        ) l order by AT_ limit 1
     </select>
 
     <select id="channelBehind" resultType="string" flushCache="true">

@@ -213,6 +213,8 @@ class ExplainTest {
         assertThat(explain(row)).contains("It is queued for delivery.").doesNotContain("relay");
         lab.inbox.sql(reopen.formatted("dateadd(minute, -5, current_timestamp)"));
         assertThat(explain(row)).contains("It has been due since", "a node runs the relay");
+        lab.inbox.sql(reopen.formatted("null"));
+        assertThat(explain(row)).contains("Nothing holds it back any more.").doesNotContain("relay");
     }
 
     @Test

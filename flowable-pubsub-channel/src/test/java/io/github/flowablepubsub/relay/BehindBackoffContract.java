@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages behind one in backoff have no next attempt. They must still follow it, however it ends. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -82,14 +84,16 @@ abstract class BehindBackoffContract {
         assertThat(billedUntil(messages.get(2))).containsExactly("discarded/1", "discarded/2");
     }
 
-    @Test
-    void theyAreFoundAfterSqlHasDeletedIt() {
-        List<InboxMessage> messages = failingWithSuccessors("deleted");
+    /** A scanner may put a control character before a key, which then sorts before all others. */
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "\u0002scanned"})
+    void theyAreFoundAfterSqlHasDeletedIt(String order) {
+        List<InboxMessage> messages = failingWithSuccessors(order);
 
         lab.inbox.sql(
                 "delete from FLW_PUBSUB_INBOX where ID_ = " + messages.get(0).id());
 
-        assertThat(billedUntil(messages.get(2))).containsExactly("deleted/1", "deleted/2");
+        assertThat(billedUntil(messages.get(2))).containsExactly(order + "/1", order + "/2");
     }
 
     @Test
@@ -118,7 +122,8 @@ abstract class BehindBackoffContract {
         failing.add(order + "/0");
         lab.startOrder("order", order);
         List<Long> rows = IntStream.range(0, 3)
-                .mapToObj(position -> lab.publish("orders", Models.completion(order, position)))
+                .mapToObj(position ->
+                        lab.publish("orders", Models.completion(order.replace("\u0002", "\\u0002"), position)))
                 .map(id -> lab.inbox.messageInState(id, "OPEN").id())
                 .toList();
         String successors = "ORDER_KEY_ = '" + order + "' and NEXT_ATTEMPT_ is null";

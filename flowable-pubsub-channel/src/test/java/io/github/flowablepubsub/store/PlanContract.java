@@ -212,12 +212,14 @@ abstract class PlanContract {
                 cost.of(OperatorMapper.class, "tenantBehind", Map.of("key", channel.key(), "after", "t")));
         costs.put("parked up to a limit", cost.of(OperatorMapper.class, "countParked", some));
         costs.put("oldest of each state", cost.of(OperatorMapper.class, "oldest", some));
+        costs.put("unscheduled up to a limit", cost.of(OperatorMapper.class, "oldestUnscheduled", some));
     }
 
     /** Every 10 seconds while somebody scrapes. */
     @Test
     void howTheTableStandsIsReadUpToALimit() {
         assertGrowsByNoMoreThan(20 + 5L * PAGE, "unfinished up to a limit");
+        assertGrowsByNoMoreThan(20 + 5L * PAGE, "unscheduled up to a limit");
         assertGrowsByNoMoreThan(20 + 3L * PAGE, "parked up to a limit");
         assertGrowsByNoMoreThan(20 + 5L * PAGE, "last day up to a limit");
         assertGrowsByNoMoreThan(20, "oldest of each state");

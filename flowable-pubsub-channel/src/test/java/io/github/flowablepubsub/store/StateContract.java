@@ -8,6 +8,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -95,6 +96,26 @@ interface StateContract {
         eventually("overdue", () -> table.look().oldest(MessageState.OPEN).toDays() > 1000);
         bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
         eventually("nothing left", () -> table.look().oldest(MessageState.OPEN).isZero());
+    }
+
+    /** The alert on this age is the one that reports a key whose first message keeps failing. */
+    @Test
+    default void aRowBehindOneInBackoffAgesFromTheFailure() {
+        ChannelId channel = bench().newChannel();
+        long failing = bench().stored(channel, "failing", "key", "e");
+        long behind = bench().stored(channel, "behind", "key", "e");
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = '2037-01-01 00:00:00',"
+                        + " FAILED_SINCE_ = '2020-01-01 00:00:00' where ID_ = " + failing);
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null, RECEIVED_AT_ = '2000-01-01 00:00:00'"
+                        + " where ID_ = " + behind);
+
+        Instant since =
+                Instant.now().minus(state(channel).look(Duration.ofMinutes(1)).oldest(MessageState.OPEN));
+
+        assertThat(since).isBetween(Instant.parse("2019-12-30T00:00:00Z"), Instant.parse("2020-01-03T00:00:00Z"));
+        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
     /** Its channels are asked for with each reading, so they tell of readings, and can hang as a database does. */
