@@ -29,15 +29,12 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
-import org.flowable.common.engine.impl.persistence.cache.EntityCache;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.eventregistry.BpmnEventRegistryEventConsumer;
-import org.flowable.engine.impl.persistence.entity.ActivityInstanceEntity;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
-import org.flowable.engine.runtime.ActivityInstance;
 import org.flowable.engine.runtime.ProcessInstanceBuilder;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -55,26 +52,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     public Receivers(ProcessEngineConfigurationImpl engine) {
         super(engine);
-    }
-
-    /**
-     * Returns the id of the unfinished activity that started last in the current command, which is where a failure
-     * occurred; null if there is none.
-     */
-    public static @Nullable String lastActivity() {
-        return lastActivity(CommandContextUtil.getEntityCache(Context.getCommandContext()));
-    }
-
-    /** Returns the id of the unfinished activity that started last in this entity cache; null if there is none. */
-    public static @Nullable String lastActivity(EntityCache entities) {
-        return entities.findInCache(ActivityInstanceEntity.class).stream()
-                .filter(activity -> activity.getEndTime() == null)
-                .max(Comparator.comparing(ActivityInstance::getStartTime)
-                        .thenComparing(
-                                ActivityInstance::getTransactionOrder,
-                                Comparator.nullsFirst(Comparator.naturalOrder())))
-                .map(ActivityInstance::getActivityId)
-                .orElse(null);
     }
 
     /**

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.delivery;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
-import io.github.flowablepubsub.correlation.Receivers;
+import io.github.flowablepubsub.correlation.RunningActivity;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -152,7 +152,7 @@ final class DeliveryAttempt {
             return Objects.requireNonNull(claimed).running().withTimeout(correlation);
         } catch (RuntimeException | Error e) {
             message.forgetEvents();
-            failedAt = phase == Phase.DELIVERING ? Receivers.lastActivity() : null;
+            failedAt = phase == Phase.DELIVERING ? RunningActivity.id() : null;
             throw e;
         }
     }

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.primitives.Longs;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.correlation.Receivers;
+import io.github.flowablepubsub.correlation.RunningActivity;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.store.InboxMapper;
@@ -219,7 +219,7 @@ public final class RunningDeliveries {
 
         private void reportStuck() {
             try {
-                activity = Receivers.lastActivity(entities);
+                activity = RunningActivity.id(entities);
             } catch (RuntimeException e) {
                 log.debug("The delivering thread changes its entities just now", e);
             }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.flowable.common.engine.impl.runtime.Clock;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.junit.jupiter.api.AfterAll;
@@ -83,7 +84,15 @@ class BroadcastTest {
         start("order", "failing", RECEIVERS);
         long history = lab.database.count("ACT_HI_ACTINST", "ACT_ID_ = 'billPayment'");
 
-        InboxMessage parked = lab.message(lab.publish("stored", "paid", "failing"), "PARKED");
+        // A fast machine triggers several receivers within one tick of the clock.
+        Clock clock = lab.node.engine.getProcessEngineConfiguration().getClock();
+        clock.setCurrentTime(clock.getCurrentTime());
+        InboxMessage parked;
+        try {
+            parked = lab.message(lab.publish("stored", "paid", "failing"), "PARKED");
+        } finally {
+            clock.reset();
+        }
 
         assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
         assertThat(parked.error()).contains("The last one fails", "billPayment");

@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.Internal;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.engine.impl.persistence.entity.ActivityInstanceEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.runtime.ActivityInstance;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the activity at which a delivery has failed or hangs: the unfinished one that started last. */
+@Internal
+public final class RunningActivity {
+
+    /** The types of activity at which an earlier receiver may have come to rest. */
+    private static final Set<String> WAIT_STATES = Set.of(
+            "userTask", "receiveTask", "intermediateCatchEvent", "boundaryEvent", "eventBasedGateway", "startEvent");
+
+    private static final Comparator<ActivityInstance> WITHIN_INSTANCE = Comparator.comparing(
+                    ActivityInstance::getStartTime)
+            .thenComparing(ActivityInstance::getTransactionOrder, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+    /** Start times are in milliseconds, and Flowable numbers the activities of each instance separately. */
+    private static final Comparator<ActivityInstance> ACROSS_INSTANCES = Comparator.comparing(
+                    ActivityInstance::getStartTime)
+            .thenComparing(activity -> !WAIT_STATES.contains(activity.getActivityType()))
+            .thenComparing(activity -> activity.getCalledProcessInstanceId() == null);
+
+    private RunningActivity() {}
+
+    /** Returns the activity's id in the current command; null if there is none. */
+    public static @Nullable String id() {
+        return id(CommandContextUtil.getEntityCache(Context.getCommandContext()));
+    }
+
+    /** Returns the activity's id in the command that has this entity cache; null if there is none. */
+    public static @Nullable String id(EntityCache entities) {
+        return entities.findInCache(ActivityInstanceEntity.class).stream()
+                .filter(activity -> activity.getEndTime() == null)
+                .collect(Collectors.<ActivityInstance, String, ActivityInstance>toMap(
+                        ActivityInstance::getProcessInstanceId,
+                        activity -> activity,
+                        BinaryOperator.maxBy(WITHIN_INSTANCE)))
+                .values()
+                .stream()
+                .max(ACROSS_INSTANCES)
+                .map(ActivityInstance::getActivityId)
+                .orElse(null);
+    }
+}
