@@ -32,6 +32,8 @@ public final class NodeCapacity {
 
     private final List<Request> waiting = new ArrayList<>();
 
+    private boolean sends;
+
     /**
      * Divides the message memory: half for outstanding messages, and a quarter each for storing and delivering. The two
      * quarters are separate, so that a slow process step never keeps messages from being stored.
@@ -76,14 +78,16 @@ public final class NodeCapacity {
 
     /** Returns whether a channel may have one more relay worker, given the number of busy workers of each channel. */
     public boolean admitsWorker(ChannelId channel, Multiset<ChannelId> busy) {
-        return admits(channel, busy, concurrency.maxWorkers());
+        return admits(channel, busy, concurrency.maxWorkers(), channels.all().size());
     }
 
     /**
      * Returns whether a channel may take one more worker or connection. It gets its first if any is free. For more, it
      * must stay within its own cap and leave one for each channel that has none, up to half of the limit.
+     *
+     * @param competitors the number of channels that share the limit
      */
-    private boolean admits(ChannelId channel, Multiset<ChannelId> busy, int limit) {
+    private boolean admits(ChannelId channel, Multiset<ChannelId> busy, int limit, int competitors) {
         int free = limit - busy.size();
         int own = busy.count(channel);
         if (own == 0) {
@@ -93,8 +97,7 @@ public final class NodeCapacity {
         int cap = channels.find(channel)
                 .map(found -> found.config().consumer().maxConcurrentDeliveries())
                 .orElse(0);
-        int busyChannels = busy.elementSet().size() - (busy.contains(SENDS) ? 1 : 0);
-        int idleChannels = Math.max(0, channels.all().size() - busyChannels);
+        int idleChannels = Math.max(0, competitors - busy.elementSet().size());
         return (cap == 0 || own < cap) && free > Math.min(idleChannels, limit / 2);
     }
 
@@ -116,6 +119,11 @@ public final class NodeCapacity {
     public synchronized void releaseConnection(ChannelId channel) {
         connections.remove(channel);
         grantConnections();
+    }
+
+    /** Keeps a connection free for send jobs from now on, so that the one that may always run takes none of the application's. */
+    public synchronized void reserveForSends() {
+        sends = true;
     }
 
     /** Waits until a send job may take a connection. The caller must {@link #releaseSendConnection}. */
@@ -157,10 +165,11 @@ public final class NodeCapacity {
 
     /** Returns the oldest request of the admitted channel that holds the fewest connections. */
     private @Nullable Request nextRequest() {
+        int competitors = channels.all().size() + (sends || connections.contains(SENDS) ? 1 : 0);
         Request next = null;
         for (Request request : waiting) {
             boolean fewer = next == null || connections.count(request.channel()) < connections.count(next.channel());
-            if (fewer && admits(request.channel(), connections, concurrency.connections())) {
+            if (fewer && admits(request.channel(), connections, concurrency.connections(), competitors)) {
                 next = request;
             }
         }

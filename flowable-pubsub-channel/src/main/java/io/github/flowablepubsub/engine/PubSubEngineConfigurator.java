@@ -81,6 +81,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     private @Nullable EventRegistryEngineConfiguration eventRegistry;
     private @Nullable Connections connections;
     private volatile @Nullable PubSubRuntime runtime;
+    private volatile boolean hasOutboundChannel;
 
     /** Creates a configurator with default settings. The service loader uses this constructor. */
     public PubSubEngineConfigurator() {
@@ -206,6 +207,8 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                     registry::getChannelModelProcessors,
                     channel -> {
                         warnings.outboundChannelDeployed(channel.key());
+                        hasOutboundChannel = true;
+                        notifyRuntime(running -> running.capacity().reserveForSends());
                         return new PublishingAdapter(channel, publisher, connections(registry), settings.tracing);
                     },
                     name -> connections(registry).autoCreate().subscription(settings.connection.fullName(name)),
@@ -287,6 +290,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));
             }
             SendJobs.install(processEngine, node.capacity);
+            if (hasOutboundChannel) {
+                node.capacity.reserveForSends();
+            }
             processEngine.addEngineLifecycleListener(warnings);
             processEngine.addEngineLifecycleListener(runtime);
             listenTo(processEngine);

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +39,21 @@ class SharedCapacityTest {
             lab.payOrders("healthy", "quick", 5, 0);
 
             soon().until(() -> lab.done("healthy") == 5);
+        }
+    }
+
+    /** Of the pool's 10 connections, 2 are the application's. A send may always run, and must not take one of those. */
+    @Test
+    void hangingDeliveriesLeaveAConnectionToTheSends() {
+        try (BillingLab lab = new BillingLab(settings -> settings.setRelayThreads(8))) {
+            lab.channel("slow", "{}");
+            lab.node.deployEvents(Map.of("invoices.channel", Models.outbound("invoices", "{}")));
+            BillingLab.Gate service = lab.block("hang");
+
+            lab.payOrders("slow", "hang", 10, 0);
+
+            service.awaitArrivals(7);
+            assertThat(service.arrivals()).isEqualTo(7);
         }
     }
 
