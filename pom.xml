@@ -338,6 +338,7 @@
                   <dependency>net.jqwik:*</dependency>
                   <dependency>org.seleniumhq.selenium:*</dependency>
                   <dependency>com.zaxxer:HikariCP</dependency>
+                  <dependency>org.apache.tomcat.embed:tomcat-embed-core</dependency>
                   <dependency>ch.qos.logback:*</dependency>
                   <dependency>com.tngtech.archunit:*</dependency>
                   <dependency>ch.vorburger.exec:exec</dependency>
@@ -369,6 +370,7 @@
                   <dependency>com.google.*:*</dependency>
                   <dependency>io.grpc:*</dependency>
                   <dependency>io.micrometer:micrometer-core</dependency>
+                  <dependency>org.apache.tomcat.embed:tomcat-embed-core</dependency>
                 </ignoredNonTestScopedDependencies>
               </configuration>
             </execution>
