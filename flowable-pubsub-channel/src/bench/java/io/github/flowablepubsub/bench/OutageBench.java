@@ -30,6 +30,9 @@ final class OutageBench {
     /** The mean of the default backoff once it has reached its maximum. */
     private static final int BACKOFF_SECONDS = 225;
 
+    /** A delay that the benchmark can wait for. Jitter shortens it by a quarter on average. */
+    private static final Duration SHORT_DELAY = Duration.ofSeconds(6);
+
     private static final double LATENCY_TARGET = 1.5;
     private static final double RECOVERY_TARGET = 0.9;
     private static final String FAILING = "failing";
@@ -37,10 +40,9 @@ final class OutageBench {
     private static final String CHANNEL =
             """
             {"key": "%1$s", "channelType": "inbound", "type": "pubsub", "subscription": "%1$s-sub",
-             "policy": {"retry": {"initialDelay": "PT1H", "maxDelay": "PT1H"}},
+             "policy": {"retry": {"initialDelay": "%3$s", "maxDelay": "%3$s"}},
              "channelEventKeyDetection": {"fixedValue": "%2$s"}}
-            """
-                    .formatted(Models.CHANNEL, Models.EVENT_KEY);
+            """;
 
     /** Calls the service and waits again, so that a successor costs as much as the message before it. */
     private static final String PROCESS =
@@ -96,10 +98,7 @@ final class OutageBench {
         this.scenario = scenario;
         node = scenario.addNode(
                 THREADS + 6, settings -> settings.setRelayThreads(THREADS).setMeasures(Node.done(this::delivered)));
-        node.events()
-                .createDeployment()
-                .addChannelDefinition("outage.channel", CHANNEL)
-                .deploy();
+        deployChannel(Duration.ofHours(1));
         node.engine
                 .getRepositoryService()
                 .createDeployment()
@@ -117,6 +116,13 @@ final class OutageBench {
         }
     }
 
+    private void deployChannel(Duration retryDelay) {
+        node.events()
+                .createDeployment()
+                .addChannelDefinition("outage.channel", CHANNEL.formatted(Models.CHANNEL, Models.EVENT_KEY, retryDelay))
+                .deploy();
+    }
+
     private void delivered(String order) {
         scenario.delivered(order);
         if (countdown.left() > 0) {
@@ -132,6 +138,8 @@ final class OutageBench {
         addSuccessors();
         Phase idleWithBacklog = phase(OutageBench::noTraffic);
         retryWithin(BACKOFF_SECONDS);
+        Phase swept = phase(() -> traffic(() -> true));
+        retryOnTimers();
         Phase outage = phase(() -> traffic(() -> true));
         double recovery = recoveryRate();
         double relay = relayRate(failing, RECOVERED);
@@ -151,7 +159,8 @@ final class OutageBench {
                 "failures/s");
         row(report, "normal", normal);
         row(report, "onset: all failing keys are due", onset);
-        row(report, "outage: each is retried once in " + BACKOFF_SECONDS + " s", outage);
+        row(report, "outage: retries on the node's timers", outage);
+        row(report, "outage: retries that the sweep finds", swept);
         row(report, "no traffic, no backlog", idle);
         row(report, "no traffic, all failing keys in backoff", idleWithBacklog);
         double latency = Stats.percentile(outage.millis(), 99) / Stats.percentile(normal.millis(), 99);
@@ -228,16 +237,13 @@ final class OutageBench {
         return onset;
     }
 
-    /** Publishes the successors, and gives the relay up to 30 seconds to visit them. */
+    /** Publishes the successors, and gives the relay up to 30 seconds to take them out of the due work. */
     private void addSuccessors() throws SQLException, InterruptedException {
         repeated(failing, FAILING_KEYS * SUCCESSORS).forEach(scenario::publish);
         scenario.pubsub.awaitEmpty(Models.CHANNEL + "-sub", Duration.ofMinutes(10));
-        for (int second = 0; second < 30; second++) {
-            Cost.reset(scenario.db);
+        String due = "select count(*) from FLW_PUBSUB_INBOX where STATE_ = 'OPEN' and NEXT_ATTEMPT_ <= now()";
+        for (int second = 0; second < 30 && scenario.db.number(due) > 0; second++) {
             Thread.sleep(1000);
-            if (Cost.of(scenario.db).transactions() < 20) {
-                return;
-            }
         }
     }
 
@@ -253,13 +259,36 @@ final class OutageBench {
                 "vacuum analyze FLW_PUBSUB_INBOX");
     }
 
-    /** Makes all retries due at once. The node keeps running, and has to find them. */
-    private double recoveryRate() throws SQLException, InterruptedException {
+    /**
+     * Lets a few keys fail again and again, so that the node has timers for their retries, as it has for all that failed
+     * on it. Together they are retried as often as all keys would be at the maximum backoff.
+     */
+    private void retryOnTimers() throws SQLException, InterruptedException {
+        postponeRetries();
+        deployChannel(SHORT_DELAY);
+        long keys = FAILING_KEYS * SHORT_DELAY.toSeconds() * 3 / 4 / BACKOFF_SECONDS;
+        scenario.db.sql(
+                """
+                update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = now() where ID_ in
+                  (select ID_ from FLW_PUBSUB_INBOX where STATE_ = 'OPEN' and REASON_ = 'PROCESS_FAILED' limit %d)
+                """
+                        .formatted(keys));
+        // A sweep finds them all at once, and the jitter of two retries spreads them.
+        Thread.sleep(SHORT_DELAY.multipliedBy(3).toMillis());
+    }
+
+    private void postponeRetries() throws SQLException {
         scenario.db.sql(
                 "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = now() + interval '1 hour'"
                         + " where STATE_ = 'OPEN' and REASON_ = 'PROCESS_FAILED'",
                 "vacuum analyze",
                 "checkpoint");
+    }
+
+    /** Makes all retries due at once. The node keeps running, and has to find them. */
+    private double recoveryRate() throws SQLException, InterruptedException {
+        deployChannel(Duration.ofHours(1));
+        postponeRetries();
         countdown = new Countdown(RECOVERED);
         Service.down = false;
         retryWithin(0);
