@@ -3,7 +3,6 @@ package io.github.flowablepubsub.bench;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.server.PubSubServer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +14,10 @@ import java.util.stream.IntStream;
 /** From a message's publishing to the commit that moved its instance, at a modest rate. */
 final class LatencyBench {
 
-    private static final Duration POLL = Duration.ofSeconds(2);
-
     /** Messages before the measured ones, until the JVM has compiled what moves them. */
     private static final int WARM_UP = 10_000;
 
-    private static final int WARM_UP_RATE = 200;
+    private static final int WARM_UP_RATE = 400;
 
     private LatencyBench() {}
 
@@ -69,7 +66,6 @@ final class LatencyBench {
             try {
                 sides.add(ours(server, pubsub, open));
                 sides.add(stock(server, pubsub, open));
-                sides.add(polled(server, pubsub, open));
                 for (Side side : sides) {
                     side.round(pubsub, "warm", WARM_UP, WARM_UP_RATE);
                     side.millis().clear();
@@ -142,24 +138,5 @@ final class LatencyBench {
             reply.ack();
         }));
         return new Side("stock eventReceived in the callback", "stock", stock.node::startOrder, moved);
-    }
-
-    /** One node stores, another one polls the table. */
-    private static Side polled(Postgres server, PubSubServer pubsub, List<AutoCloseable> open) throws Exception {
-        topic(pubsub, "polled");
-        Map<String, Long> moved = new ConcurrentHashMap<>();
-        Db db = server.create();
-        Node store = Node.start(
-                db.pool(6), new PubSubEngineConfigurator(settings(pubsub, moved).setRelayEnabled(false)));
-        open.add(store);
-        store.deploy("polled");
-        Node relay = Node.start(
-                db.pool(12),
-                new PubSubEngineConfigurator(
-                        settings(pubsub, moved).setSweepInterval(POLL).setSubscriberEnabled(false)));
-        open.add(relay);
-        store.plugin.runtime().start();
-        relay.plugin.runtime().start();
-        return new Side("a relay that polls every 2 s", "polled", store::startOrder, moved);
     }
 }
