@@ -77,9 +77,9 @@
     <tests.forks>3</tests.forks>
     <!-- Set by the coverage profile. -->
     <tests.agent/>
-    <!-- What tests run is young: without the second compiler and a parallel collector it takes a third less of the processor. The two
-         sizes spare it cleaning up. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</tests.jvm>
+    <!-- Test code runs briefly: without the second compiler and a parallel collector it takes a third less processor time.
+         The sizes save garbage collections. -->
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -Xmn512m -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</tests.jvm>
     <lint.newer-jdk/>
     <lint.plugin>-Xplugin:ErrorProne</lint.plugin>
     <!-- Stands in for the plugin where it is not wanted: javac ignores an unknown -XD option, with all that follows in the argument. -->
