@@ -1,12 +1,18 @@
 package io.github.flowablepubsub.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,7 +37,7 @@ class ErasureTest {
 
     @ParameterizedTest
     @EnumSource(names = {"H2", "POSTGRES", "MARIADB"})
-    void onlyTheOtherOrderRemains(TestDatabase kind) throws IOException {
+    void onlyTheOtherOrderRemains(TestDatabase kind) throws IOException, SQLException {
         try (Lab lab = Lab.start(kind)) {
             lab.channel("orders", "{\"deduplication\": {\"key\": \"attribute:id\"}}");
             storeAParkedAndAWaitingMessage(lab, "4712");
@@ -40,12 +46,37 @@ class ErasureTest {
             assertThat(counts(lab))
                     .allSatisfy((table, count) -> assertThat(count).as(table).isGreaterThan(otherOrder.get(table)));
 
-            List.of(ReadmeTest.snippet("docs/erasing-data.md", "sql: erase").split(";", -1))
-                    .forEach(lab.database::update);
+            assertThat(otherOrder).containsAllEntriesOf(erase(lab));
 
-            Lab.eventually("the job is gone too", () -> counts(lab).equals(otherOrder));
+            // The node removes the job. A worker's pending visit creates the lane's row again, hence the repetition.
+            await().untilAsserted(() -> {
+                erase(lab);
+                assertThat(counts(lab)).isEqualTo(otherOrder);
+            });
             assertThat(lab.inbox.rows("CORRELATION_KEY_ = '4712'")).hasSize(2);
         }
+    }
+
+    /** Runs the statements in one transaction, and returns how many rows that leaves in the plugin's tables. */
+    private static Map<String, Long> erase(Lab lab) throws IOException, SQLException {
+        Map<String, Long> left = new HashMap<>();
+        try (Connection connection = lab.database.source().getConnection();
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            for (String sql :
+                    ReadmeTest.snippet("docs/erasing-data.md", "sql: erase").split(";", -1)) {
+                statement.executeUpdate(sql);
+            }
+            for (String table :
+                    TABLES.stream().filter(name -> name.startsWith("FLW_")).toList()) {
+                try (ResultSet count = statement.executeQuery("select count(*) from " + table)) {
+                    count.next();
+                    left.put(table, count.getLong(1));
+                }
+            }
+            connection.commit();
+        }
+        return left;
     }
 
     private static void storeAParkedAndAWaitingMessage(Lab lab, String order) {
