@@ -14,8 +14,8 @@ import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 
 /**
- * A called service fails for a part of the keys while traffic goes on, and then recovers. The channel retries only after
- * an hour, and the benchmark moves the retries by SQL, so that it need not wait for a backoff to grow or to end.
+ * A called service fails for a part of the keys while traffic goes on, and then recovers. Except in one phase, the
+ * channel retries only after an hour, and the benchmark moves the retries by SQL, so that it need not wait for them.
  */
 final class OutageBench {
     private static final int FAILING_KEYS = Settings.number("keys", 10_000);
