@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.util.ClassUtils;
 
 /** The service is a bean; its endpoint, which the sample's tests call, is there where the actuator is. */
 @SpringBootTest(classes = TestApp.App.class, properties = "flowable.pubsub.policy.buffer.time-to-live=0s")
 @PubSubTopic(value = "rueckmeldungen", subscriptions = "auftrag-abgeschlossen-sub")
+@DirtiesContext
 class InboxServiceTest {
 
     @Test

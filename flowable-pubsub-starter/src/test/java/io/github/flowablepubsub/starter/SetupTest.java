@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import java.time.Duration;
-import java.util.Set;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -125,16 +127,28 @@ class SetupTest {
 
     /** A devtools restart shuts an in-memory database down before the engine, whose close then fails halfway. */
     @Test
-    void noThreadOutlivesAnAppWhoseDatabaseIsGone() {
-        Set<Thread> before = Thread.getAllStackTraces().keySet();
-        try (var app = testApp.run()) {
+    void noThreadOutlivesAnAppWhoseDatabaseIsGone() throws Exception {
+        // The app's threads inherit the group, which tells them from those of other apps in this JVM.
+        ThreadGroup threads = new ThreadGroup("app");
+        FutureTask<ConfigurableApplicationContext> start = new FutureTask<>(testApp::run);
+        new Thread(threads, start).start();
+
+        try (var app = start.get()) {
+            await().untilAsserted(() -> assertThat(pluginThreads(threads))
+                    .anyMatch(name -> name.startsWith("pubsub-client"))
+                    .contains("pubsub-scheduler", "pubsub-sweep"));
             new JdbcTemplate(app.getBean(DataSource.class)).execute("drop all objects");
         }
 
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                        .filteredOn(thread ->
-                                !before.contains(thread) && !thread.getName().startsWith("pubsub-server"))
-                        .noneMatch(thread -> thread.getName().startsWith("pubsub-")));
+                .untilAsserted(() -> assertThat(pluginThreads(threads)).isEmpty());
+    }
+
+    private static List<String> pluginThreads(ThreadGroup group) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> group.parentOf(thread.getThreadGroup()))
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("pubsub-") && !name.startsWith("pubsub-server"))
+                .toList();
     }
 }
