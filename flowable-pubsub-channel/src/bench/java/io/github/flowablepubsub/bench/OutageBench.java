@@ -23,8 +23,11 @@ final class OutageBench {
     private static final int SAMPLES = Settings.number("samples", 1250);
     private static final int RATE = Settings.number("rate", 50);
     private static final int IDLE_SECONDS = Settings.number("seconds", 10);
-    private static final int WARM_UP = Settings.number("warmUp", 4000);
-    private static final int RECOVERED = Math.min(Settings.number("recovered", 4000), FAILING_KEYS * (1 + SUCCESSORS));
+    private static final int WARM_UP = Settings.number("warmUp", 2000);
+    private static final int ROUNDS = Settings.number("rounds", 8);
+    /** The messages of one turn. A tenth of the backlog is left for what a node delivers while it stops. */
+    private static final int TURN = Math.min(1000, FAILING_KEYS * 9 / 10 / ROUNDS);
+
     private static final int THREADS = 4;
 
     /** The mean of the default backoff once it has reached its maximum. */
@@ -83,6 +86,18 @@ final class OutageBench {
     /** The latencies of a phase's good messages, and what else happened per second. */
     private record Phase(List<Double> millis, double transactions, double statements, double failures) {}
 
+    /** How long a part of a backlog took from its first message on, and what it used. */
+    private record Turn(double seconds, Usage usage) {
+
+        static Turn sum(List<Turn> turns) {
+            return new Turn(
+                    turns.stream().mapToDouble(Turn::seconds).sum(),
+                    Usage.sum(turns.stream().map(Turn::usage).toList()));
+        }
+    }
+
+    private record Recovery(Turn recovering, Turn relay) {}
+
     @FunctionalInterface
     private interface Traffic {
         List<Double> play() throws InterruptedException;
@@ -111,8 +126,9 @@ final class OutageBench {
     static Report run(Postgres server) throws Exception {
         Bench.quiet("io.github.flowablepubsub", Level.ERROR);
         Bench.quiet("org.flowable", Level.OFF);
-        try (Scenario scenario = new Scenario(server)) {
-            return new OutageBench(scenario).measure();
+        try (Scenario scenario = new Scenario(server);
+                Scenario withoutOutage = new Scenario(server)) {
+            return new OutageBench(scenario).measure(new OutageBench(withoutOutage));
         }
     }
 
@@ -131,8 +147,9 @@ final class OutageBench {
     }
 
     /** The normal figures come last, so that a JVM that is still compiling can't flatter the outage's. */
-    private Report measure() throws Exception {
-        relayRate(good, WARM_UP);
+    private Report measure(OutageBench twin) throws Exception {
+        twin.warmUp();
+        warmUp();
         Service.down = true;
         Phase onset = onset();
         addSuccessors();
@@ -141,8 +158,9 @@ final class OutageBench {
         Phase swept = phase(() -> traffic(() -> true));
         retryOnTimers();
         Phase outage = phase(() -> traffic(() -> true));
-        double recovery = recoveryRate();
-        double relay = relayRate(failing, RECOVERED);
+        Recovery recovery = recover(twin);
+        scenario.db.sql("delete from FLW_PUBSUB_INBOX where STATE_ <> 'DONE'", "vacuum analyze", "checkpoint");
+        start();
         Phase idle = phase(OutageBench::noTraffic);
         Phase normal = phase(() -> traffic(() -> true));
 
@@ -164,17 +182,23 @@ final class OutageBench {
         row(report, "no traffic, no backlog", idle);
         row(report, "no traffic, all failing keys in backoff", idleWithBacklog);
         double latency = Stats.percentile(outage.millis(), 99) / Stats.percentile(normal.millis(), 99);
+        double ratio = recovery.relay().seconds() / recovery.recovering().seconds();
         return report.note(Stats.text(
                         "p99 in the outage: %.2f of normal; target: at most %s, %s",
                         latency, LATENCY_TARGET, Report.verdict(latency <= LATENCY_TARGET)))
                 .note(Stats.text(
                         "The first %d messages after the recovery: %.0f/s, %.2f of relay's %.0f/s; target: at least %s, %s",
-                        RECOVERED,
-                        recovery,
-                        recovery / relay,
-                        relay,
+                        ROUNDS * TURN,
+                        ROUNDS * TURN / recovery.recovering().seconds(),
+                        ratio,
+                        ROUNDS * TURN / recovery.relay().seconds(),
                         RECOVERY_TARGET,
-                        Report.verdict(recovery / relay >= RECOVERY_TARGET)));
+                        Report.verdict(ratio >= RECOVERY_TARGET)))
+                .note(Stats.text(
+                        "%s: %s in the recovery, %s in relay",
+                        Usage.HEADING,
+                        recovery.recovering().usage().perMessage(),
+                        recovery.relay().usage().perMessage()));
     }
 
     private static void row(Report report, String name, Phase phase) {
@@ -224,8 +248,8 @@ final class OutageBench {
     /** The first message of each failing key fails, as fast as the workers can. */
     private Phase onset() throws SQLException, InterruptedException {
         Service.FAILURES.set(0);
-        storeWhileStopped(failing);
-        scenario.rate(good.subList(0, 1)); // waits for the subscriber to connect
+        store(failing);
+        start();
         Phase onset = phase(() -> traffic(() -> Service.FAILURES.get() < FAILING_KEYS));
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
         while (Service.FAILURES.get() < FAILING_KEYS) {
@@ -285,32 +309,51 @@ final class OutageBench {
                 "checkpoint");
     }
 
-    /** Makes all retries due at once. The node keeps running, and has to find them. */
-    private double recoveryRate() throws SQLException, InterruptedException {
-        deployChannel(Duration.ofHours(1));
-        postponeRetries();
-        countdown = new Countdown(RECOVERED);
+    /**
+     * Makes all retries due at once, and gives the twin a backlog as {@link RelayBench} does. The two take turns, because
+     * a machine's speed drifts by more than they differ.
+     */
+    private Recovery recover(OutageBench twin) throws SQLException, InterruptedException {
+        node.plugin.runtime().stop();
         Service.down = false;
-        retryWithin(0);
-        countdown.await(scenario.db);
-        return RECOVERED / countdown.seconds();
+        scenario.db.sql(
+                "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = now() where STATE_ = 'OPEN' and REASON_ = 'PROCESS_FAILED'",
+                "vacuum analyze");
+        twin.store(twin.failing);
+        List<Turn> recovering = new ArrayList<>();
+        List<Turn> relay = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            recovering.add(deliver(TURN));
+            relay.add(twin.deliver(TURN));
+        }
+        return new Recovery(Turn.sum(recovering), Turn.sum(relay));
     }
 
-    /** Measures as {@link RelayBench} does, without what is left of the backlog. */
-    private double relayRate(List<String> orders, int messages) throws SQLException, InterruptedException {
+    /** Leaves the node stopped. */
+    private void warmUp() throws SQLException, InterruptedException {
         node.plugin.runtime().stop();
-        scenario.db.sql("delete from FLW_PUBSUB_INBOX where STATE_ <> 'DONE'");
+        store(repeated(good, WARM_UP));
+        deliver(WARM_UP);
+    }
+
+    /** Runs the stopped node for so many stored messages. */
+    private Turn deliver(int messages) throws InterruptedException {
         countdown = new Countdown(messages);
-        storeWhileStopped(repeated(orders, messages));
-        countdown.await(scenario.db);
-        return messages / countdown.seconds();
+        node.plugin.runtime().start();
+        Usage usage = countdown.await(scenario.db);
+        node.plugin.runtime().stop();
+        return new Turn(countdown.seconds(), usage);
     }
 
-    private void storeWhileStopped(List<String> orders) throws SQLException {
-        node.plugin.runtime().stop();
+    private void store(List<String> orders) throws SQLException {
         Messages.store(node.store(), orders);
         scenario.db.sql("vacuum analyze", "checkpoint");
+    }
+
+    /** Starts the node, and waits for its subscriber to connect. */
+    private void start() throws InterruptedException {
         node.plugin.runtime().start();
+        scenario.rate(good.subList(0, 1));
     }
 
     private static List<String> repeated(List<String> orders, int count) {
