@@ -12,8 +12,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-    <!-- DeploymentTest mostly waits for one node at a time, so the other classes run beside it. -->
-    <forkCount>2</forkCount>
+    <!-- UpgradeTest and RollbackTest mostly wait for one node at a time, so they run beside the other classes. -->
+    <forkCount>3</forkCount>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <failIfNoTests>true</failIfNoTests>
     <flowable-pubsub.version>0.1.0-SNAPSHOT</flowable-pubsub.version>

@@ -1,0 +1,111 @@
+package compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an earlier release does on the upgraded tables: its nodes, its SQL, and a rollback to it. */
+class RollbackTest extends Deployments {
+
+    private static final int BUSY_ORDERS = 20;
+
+    @Test
+    void aRollingDeployAndItsRollbackDeliverEveryMessageOnce() throws IOException, InterruptedException {
+        EngineProcess old = install(Release.LATEST, "PostgreSQL");
+        for (int order = 0; order < BUSY_ORDERS; order++) {
+            old.run("order busy" + order);
+        }
+        AtomicInteger published = new AtomicInteger();
+        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+        load.scheduleWithFixedDelay(
+                () -> shipments.publish("busy" + published.getAndIncrement() % BUSY_ORDERS),
+                0,
+                25,
+                TimeUnit.MILLISECONDS);
+        try {
+            awaitDeliveries(old);
+            EngineProcess current = start(Release.CURRENT);
+            assertThat(Integer.parseInt(property("revision"))).isPositive();
+            awaitDeliveries(current);
+            awaitDeliveries(old);
+            stop(Release.LATEST);
+            shipments.unblock(current, "old-");
+            shipments.storeEveryState(current, "new-");
+
+            start(Release.LATEST);
+            awaitDeliveries(old);
+            awaitDeliveries(current);
+            stop(Release.CURRENT);
+            shipments.unblock(old, "new-");
+            awaitDeliveries(old);
+        } finally {
+            load.shutdown();
+        }
+        assertThat(load.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        finish(Release.LATEST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
+    void theDocumentedRollbackRestoresSchema3_andTheNextUpgradeWorks(String database) throws IOException {
+        restore(Release.SCHEMA_3, database);
+        List<String> schema3 = columnNames();
+        shipments.storeEveryState(start(Release.CURRENT), "new-");
+        stop(Release.CURRENT);
+
+        Release.CURRENT.documentedSql("upgrading-earlier-builds.md", "rollback").forEach(shipments.jdbc::execute);
+
+        assertThat(property("version")).isEqualTo("3");
+        assertThat(columnNames()).containsAll(schema3);
+        EngineProcess current = start(Release.CURRENT);
+        shipments.unblock(current, "old-");
+        shipments.unblock(current, "new-");
+        finish(Release.CURRENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SCHEMA_4, a-message-hangs monitoring operations bpmn-messages install-and-remove",
+        "SCHEMA_4_REVISION_2, a-message-hangs monitoring operations bpmn-messages install-and-remove",
+        "LATEST, troubleshooting monitoring operations modelling upgrading"
+    })
+    void theSqlThatAReleaseDocumentsStillRuns(Release release, String pages) throws IOException {
+        install(Release.CURRENT, "PostgreSQL");
+        stop(Release.CURRENT);
+
+        for (String page : pages.split(" ")) {
+            // One block is only a condition, to be put into the statement before it.
+            release.documentedSql(page + ".md", "(?!rollback)[\\w -]+").stream()
+                    .map(sql -> sql.startsWith("WHERE") ? "SELECT ID_ FROM FLW_PUBSUB_INBOX " + sql : sql)
+                    .forEach(shipments.jdbc::execute);
+        }
+
+        // The last page removes the plugin. A release that knows no revision leaves that property.
+        start(Release.CURRENT);
+        assertThat(shipments.rows()).isEmpty();
+        stop(Release.CURRENT);
+    }
+
+    private List<String> columnNames() {
+        return List.of(shipments
+                .jdbc
+                .queryForRowSet("select * from FLW_PUBSUB_INBOX where 1 = 0")
+                .getMetaData()
+                .getColumnNames());
+    }
+
+    private static void awaitDeliveries(EngineProcess node) throws IOException {
+        int before = node.run("deliveries");
+        await().until(() -> node.run("deliveries") >= before + 25);
+    }
+}

@@ -1,0 +1,64 @@
+package compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Upgrades to the installed jars: from the jars of the latest release, and from the rows of older ones. */
+class UpgradeTest extends Deployments {
+
+    private final Map<String, Set<String>> newTables = new HashMap<>();
+
+    @ParameterizedTest
+    @CsvSource({
+        "SCHEMA_1, H2",
+        "SCHEMA_1, PostgreSQL",
+        "SCHEMA_2, H2",
+        "SCHEMA_2, PostgreSQL",
+        "SCHEMA_2, MariaDB",
+        "SCHEMA_3, H2",
+        "SCHEMA_3, PostgreSQL",
+        "SCHEMA_3, MariaDB",
+        "SCHEMA_4, H2",
+        "SCHEMA_4, PostgreSQL",
+        "SCHEMA_4, MariaDB",
+        "SCHEMA_4_REVISION_2, H2",
+        "SCHEMA_4_REVISION_2, PostgreSQL",
+        "SCHEMA_4_REVISION_2, MariaDB",
+        "LATEST, H2",
+        "LATEST, PostgreSQL",
+        "LATEST, MariaDB"
+    })
+    void anUpgradeKeepsAndDeliversEveryRow(Release release, String database) throws IOException {
+        if (release == Release.LATEST) {
+            install(release, database);
+            stop(release);
+        } else {
+            restore(release, database);
+        }
+        List<String> rows = shipments.rows();
+
+        EngineProcess current = start(Release.CURRENT);
+
+        assertThat(shipments.rows()).isEqualTo(rows);
+        shipments.unblock(current, "old-");
+        finish(Release.CURRENT);
+        assertThat(DatabaseServers.columnsAndIndexes(url)).isNotEmpty().containsExactlyElementsOf(newTables(database));
+    }
+
+    private Set<String> newTables(String database) throws IOException {
+        if (!newTables.containsKey(database)) {
+            url = databases.create(database);
+            start(Release.CURRENT);
+            stop(Release.CURRENT);
+            newTables.put(database, DatabaseServers.columnsAndIndexes(url));
+        }
+        return newTables.get(database);
+    }
+}
