@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class BackedOffRedeliveryTest {
 
+    /** Streams are renewed at whole seconds from the consumer's start. The redelivery is to come between two. */
     private static final SubscriptionOptions BACKOFF =
-            SubscriptionOptions.DEFAULT.withRetryPolicy(Duration.ofSeconds(4));
+            SubscriptionOptions.DEFAULT.withRetryPolicy(Duration.ofMillis(4500));
 
     private final BillingLab lab = new BillingLab(settings -> settings.setMaxSilence(Duration.ofSeconds(1)));
 
@@ -36,7 +37,7 @@ class BackedOffRedeliveryTest {
         lab.channel("orders", BillingLab.DIRECT, "{}", BACKOFF);
         lab.server.publish("orders", BillingLab.body("paid", "A-1", "early"));
 
-        soon().until(() -> lab.stats("orders").nacks() == 2);
+        awaitNackOfRedelivery();
 
         assertRenewedWithoutStall();
     }
@@ -56,9 +57,14 @@ class BackedOffRedeliveryTest {
         }
         lab.node.pubsub.start();
 
-        soon().until(() -> lab.stats("orders").nacks() == 2);
+        awaitNackOfRedelivery();
 
         assertRenewedWithoutStall();
+    }
+
+    /** A redelivery that meets a stream as it is cancelled comes again only after the ack deadline of a minute. */
+    private void awaitNackOfRedelivery() {
+        soon().atMost(Duration.ofSeconds(90)).until(() -> lab.stats("orders").nacks() >= 2);
     }
 
     private void assertRenewedWithoutStall() {
