@@ -63,6 +63,7 @@ enum Release {
                         "-Xmx512m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
+                        "-XX:MetaspaceSize=256m",
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         main.getName())

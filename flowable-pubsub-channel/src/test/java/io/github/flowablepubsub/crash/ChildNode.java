@@ -49,6 +49,10 @@ final class ChildNode implements AutoCloseable {
                                     .toString(),
                             "-XX:TieredStopAtLevel=1",
                             "-XX:+UseSerialGC",
+                            // These shorten the start. The test's own JVM verifies the same classes.
+                            "-XX:MetaspaceSize=256m",
+                            "-XX:+UnlockDiagnosticVMOptions",
+                            "-XX:-BytecodeVerificationRemote",
                             "-Xmx" + heap,
                             "-XX:+ExitOnOutOfMemoryError",
                             "-cp",

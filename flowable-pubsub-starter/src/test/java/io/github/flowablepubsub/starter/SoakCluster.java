@@ -110,6 +110,10 @@ final class SoakCluster implements AutoCloseable {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
+                        // These shorten the start. The test's own JVM verifies the same classes.
+                        "-XX:MetaspaceSize=256m",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
                         "-Xmx384m",
                         "-cp",
                         System.getProperty("java.class.path"),

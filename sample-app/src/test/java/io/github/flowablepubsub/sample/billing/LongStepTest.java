@@ -60,6 +60,8 @@ class LongStepTest {
         Server server = Server.createTcpServer("-tcpPort", "0").start();
         Process killed = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         BillingNode.class.getName(),

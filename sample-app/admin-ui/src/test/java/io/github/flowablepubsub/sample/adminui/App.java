@@ -28,8 +28,12 @@ final class App implements AutoCloseable {
 
     /** Starts a JVM. */
     static App java(String name, Map<String, String> environment, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m"));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:MetaspaceSize=256m"));
         command.addAll(List.of(arguments));
         Path output = Path.of("target", name + ".log");
         ProcessBuilder builder =
