@@ -119,6 +119,7 @@ class KilledNodeTest {
     }
 
     /** A process that takes all memory kills its node. Each attempt must count, or the message kills one node after the other. */
+    @Tag("once")
     @Tag("nothing-stops-the-rest")
     @Test
     void aNodeThatDiesInTheMiddleOfAProcessCountsAsItsFailure() {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("once")
 public class HarmfulMessageTest {
 
     /** Near to the most that Pub/Sub takes. */
