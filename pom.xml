@@ -75,6 +75,8 @@
     <!-- Logs go to target/surefire-reports/<class>-output.txt. The console keeps the summary and the failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <tests.forks>3</tests.forks>
+    <!-- Where tests keep their temporary files, and so their databases. -->
+    <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
     <!-- Set by the coverage profile. -->
     <tests.agent/>
     <!-- Test code runs briefly: without the second compiler and a parallel collector it takes a third less processor time.
@@ -235,7 +237,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{tests.agent} -Xmx1g ${tests.jvm} -Duser.timezone=Pacific/Auckland</argLine>
+            <argLine>@{tests.agent} -Xmx1g ${tests.jvm} "-Djava.io.tmpdir=${tests.tmpdir}" -Duser.timezone=Pacific/Auckland</argLine>
             <systemPropertyVariables>
               <tests.extended>${tests.extended}</tests.extended>
             </systemPropertyVariables>

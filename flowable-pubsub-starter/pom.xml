@@ -273,6 +273,13 @@
           </classpathDependencyExcludes>
         </configuration>
         <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <!-- SoakTest and SendOutageTest mostly wait: they begin early, beside the others. -->
+              <runOrder>reversealphabetical</runOrder>
+            </configuration>
+          </execution>
           <!-- The channel's failure and outage tests, on SpringBootHost. -->
           <execution>
             <id>spring-boot</id>
