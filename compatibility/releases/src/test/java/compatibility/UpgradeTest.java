@@ -1,6 +1,7 @@
 package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -46,7 +47,8 @@ class UpgradeTest extends Deployments {
 
         EngineProcess current = start(Release.CURRENT);
 
-        assertThat(shipments.rows()).isEqualTo(rows);
+        // The node tries some waiting messages again as it starts, so they are open for a moment.
+        await().untilAsserted(() -> assertThat(shipments.rows()).isEqualTo(rows));
         shipments.unblock(current, "old-");
         finish(Release.CURRENT);
         assertThat(DatabaseServers.columnsAndIndexes(url)).isNotEmpty().containsExactlyElementsOf(newTables(database));
