@@ -79,8 +79,8 @@ class CaseOrdersTest {
                     .map(key -> lab.startCase(key, "A-3"))
                     .toList();
             ManagementService jobs = lab.node.engine.getManagementService();
-            String step = jobs.createJobQuery().elementId("step").singleResult().getId();
-            jobs.moveJobToDeadLetterJob(step);
+            await().until(() ->
+                    jobs.createDeadLetterJobQuery().elementId("step").count() == 1);
             lab.runJobs();
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> lab.jobs().createTimerJobQuery().count() == 7);
@@ -139,7 +139,9 @@ class CaseOrdersTest {
                   <process id="helps">
                     <startEvent id="start"/>
                     <sequenceFlow sourceRef="start" targetRef="step"/>
-                    <serviceTask id="step" flowable:async="true" flowable:expression="${missing}"/>
+                    <serviceTask id="step" flowable:async="true" flowable:expression="${missing}"><extensionElements>
+                      <flowable:failedJobRetryTimeCycle>R1/PT1S</flowable:failedJobRetryTimeCycle>
+                    </extensionElements></serviceTask>
                   </process>
                 </definitions>
                 """);
