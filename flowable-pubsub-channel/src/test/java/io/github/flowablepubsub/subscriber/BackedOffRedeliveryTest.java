@@ -64,7 +64,7 @@ class BackedOffRedeliveryTest {
 
     /** A redelivery that meets a stream as it is cancelled comes again only after the ack deadline of a minute. */
     private void awaitNackOfRedelivery() {
-        soon().atMost(Duration.ofSeconds(90)).until(() -> lab.stats("orders").nacks() >= 2);
+        soon().atMost(Duration.ofSeconds(90)).until(() -> lab.stats("orders").nacks() == 2);
     }
 
     private void assertRenewedWithoutStall() {
