@@ -5,7 +5,24 @@
   <groupId>io.github.flowablepubsub.compatibility</groupId>
   <artifactId>lines</artifactId>
   <version>0</version>
-  <description>A Spring Boot app on any Flowable line. The script run lists the combinations.</description>
+  <packaging>pom</packaging>
+  <description>A Spring Boot app on any Flowable line. Each module is a combination of versions.</description>
+
+  <modules>
+    <module>app-7.1.0-mysql.xml</module>
+    <module>app-6.8.0.xml</module>
+    <module>app-6.8.1.xml</module>
+    <module>app-7.0.0.xml</module>
+    <module>app-7.0.1.xml</module>
+    <module>app-7.1.0.xml</module>
+    <module>app-7.2.0.xml</module>
+    <module>refused-boot.xml</module>
+    <module>refused-jackson.xml</module>
+    <module>refused-flowable.xml</module>
+    <module>refused-h2.xml</module>
+    <module>../plain-flowable/plain-6.8.1.xml</module>
+    <module>../plain-flowable/plain-6.7.2.xml</module>
+  </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -102,6 +119,8 @@
   </dependencies>
 
   <build>
+    <!-- The POMs beside this one share its sources. -->
+    <directory>target/${project.artifactId}</directory>
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
@@ -114,84 +133,12 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
+        <configuration>
+          <systemPropertyVariables>
+            <refusal>${refusal}</refusal>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The documented configuration class also names the app engine, which this starter lacks. -->
-    <profile>
-      <id>process-engine-only</id>
-      <activation>
-        <property>
-          <name>flowable.starter</name>
-          <value>flowable-spring-boot-starter-process</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <testExcludes>
-                <testExclude>**/PubSubConfiguration.java</testExclude>
-              </testExcludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The versions that docs/versions.md tells apps on Spring Boot 2.7 to set. -->
-    <profile>
-      <id>newer-libraries</id>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
-            <version>2.15.4</version>
-          </dependency>
-          <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
-            <version>2.15.4</version>
-          </dependency>
-          <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-annotations</artifactId>
-            <version>2.15.4</version>
-          </dependency>
-          <dependency>
-            <groupId>com.google.code.gson</groupId>
-            <artifactId>gson</artifactId>
-            <version>2.10.1</version>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-    </profile>
-    <profile>
-      <id>mysql</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.baomidou</groupId>
-          <artifactId>mybatis-plus-spring-boot3-starter</artifactId>
-          <version>3.5.9</version>
-        </dependency>
-        <dependency>
-          <groupId>com.baomidou</groupId>
-          <artifactId>dynamic-datasource-spring-boot3-starter</artifactId>
-          <version>4.3.1</version>
-        </dependency>
-        <dependency>
-          <groupId>com.alibaba</groupId>
-          <artifactId>druid-spring-boot-3-starter</artifactId>
-          <version>1.2.24</version>
-        </dependency>
-        <dependency>
-          <groupId>com.mysql</groupId>
-          <artifactId>mysql-connector-j</artifactId>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

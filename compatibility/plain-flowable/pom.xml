@@ -6,6 +6,7 @@
   <groupId>io.github.flowablepubsub.compatibility</groupId>
   <artifactId>plain-flowable</artifactId>
   <version>0</version>
+  <packaging>pom</packaging>
   <description>A plain engine without a BOM. Flowable comes first, so its transitive versions win ties.</description>
 
   <properties>
@@ -61,6 +62,8 @@
   </dependencies>
 
   <build>
+    <!-- The POMs beside this one share its sources. -->
+    <directory>target/${project.artifactId}</directory>
     <testResources>
       <testResource>
         <directory>../resources</directory>
@@ -81,30 +84,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>oldest-client</id>
-      <properties>
-        <libraries-bom.version>26.52.0</libraries-bom.version>
-      </properties>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>com.google.cloud</groupId>
-            <artifactId>libraries-bom</artifactId>
-            <version>${libraries-bom.version}</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <!-- Server stubs that only the test kit uses, in the version that it is built with. -->
-          <dependency>
-            <groupId>com.google.api.grpc</groupId>
-            <artifactId>grpc-google-cloud-pubsub-v1</artifactId>
-            <version>1.160.0</version>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-    </profile>
-  </profiles>
 </project>

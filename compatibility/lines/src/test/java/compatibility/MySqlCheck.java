@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 
-/** Runs the app on the server that {@code -Dmysqld} names, with MyBatis-Plus, dynamic-datasource and Druid. Needs {@code -Pmysql}. */
+/** Runs the app on the server that {@code -Dmysqld} names, with MyBatis-Plus, dynamic-datasource and Druid. */
 class MySqlCheck extends AppTest {
 
     private Process server;

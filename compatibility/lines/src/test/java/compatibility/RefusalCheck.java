@@ -8,7 +8,7 @@ import io.github.flowablepubsub.server.PubSubServer;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 
-/** Runs only when named, on a combination that is not supported. {@code -Drefusal} is a part of the expected message. */
+/** Runs only when named, on a combination that is not supported. The POM's {@code refusal} is a part of the expected message. */
 class RefusalCheck {
 
     @Test

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.github.flowablepubsub.compatibility</groupId>
+    <artifactId>boot-2.7</artifactId>
+    <version>0</version>
+    <relativePath>boot-2.7.xml</relativePath>
+  </parent>
+  <artifactId>app-6.8.0</artifactId>
+
+  <properties>
+    <flowable.version>6.8.0</flowable.version>
+  </properties>
+</project>
