@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.lab;
 
+import com.google.common.base.Splitter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -22,7 +23,13 @@ import org.w3c.dom.NodeList;
  */
 public final class MapperXPathFactory extends XPathFactory {
 
-    private static final Pattern CHILD_NAMES = Pattern.compile("[\\w-]+(\\|[\\w-]+)*");
+    /** Such as {@code select|insert} or {@code /mapper/sql}. */
+    private static final Pattern CHILD_PATH = Pattern.compile("[\\w-]+(\\|[\\w-]+)*|(/[\\w-]+)+");
+
+    static {
+        // Otherwise each further mapper file searches all jars for a factory.
+        System.setProperty(DEFAULT_PROPERTY_NAME + ":" + DEFAULT_OBJECT_MODEL_URI, MapperXPathFactory.class.getName());
+    }
 
     private final XPathFactory jdk = XPathFactory.newDefaultInstance();
 
@@ -45,12 +52,16 @@ public final class MapperXPathFactory extends XPathFactory {
                 getClass().getClassLoader(), new Class<?>[] {XPath.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("evaluate")
                             && arguments.length == 3
-                            && arguments[0] instanceof String expression
-                            && arguments[1] instanceof Element parent
-                            && XPathConstants.NODESET.equals(arguments[2])
-                            && isMapper(parent.getOwnerDocument())
-                            && CHILD_NAMES.matcher(expression).matches()) {
-                        return children(parent, List.of(expression.split("\\|", -1)));
+                            && arguments[0] instanceof String path
+                            && arguments[1] instanceof Node context
+                            && isMapper(document(context))
+                            && CHILD_PATH.matcher(path).matches()) {
+                        if (XPathConstants.NODESET.equals(arguments[2])) {
+                            return select(context, path);
+                        }
+                        if (XPathConstants.NODE.equals(arguments[2])) {
+                            return select(context, path).item(0);
+                        }
                     }
                     try {
                         return method.invoke(xpath, arguments);
@@ -60,18 +71,32 @@ public final class MapperXPathFactory extends XPathFactory {
                 });
     }
 
+    private static Document document(Node node) {
+        return node instanceof Document document ? document : node.getOwnerDocument();
+    }
+
     private static boolean isMapper(Document document) {
         return document.getDoctype() != null && document.getDoctype().getName().equals("mapper");
     }
 
-    private static NodeList children(Element parent, List<String> names) {
-        List<Node> found = new ArrayList<>();
-        for (Node child = parent.getFirstChild(); child != null; child = child.getNextSibling()) {
-            if (child instanceof Element && names.contains(child.getNodeName())) {
-                found.add(child);
-            }
+    private static NodeList select(Node context, String path) {
+        List<Node> found = List.of(path.startsWith("/") ? document(context) : context);
+        for (String step : Splitter.on('/').omitEmptyStrings().split(path)) {
+            found = children(found, Splitter.on('|').splitToList(step));
         }
         return new Nodes(found);
+    }
+
+    private static List<Node> children(List<Node> parents, List<String> names) {
+        List<Node> found = new ArrayList<>();
+        for (Node parent : parents) {
+            for (Node child = parent.getFirstChild(); child != null; child = child.getNextSibling()) {
+                if (child instanceof Element && names.contains(child.getNodeName())) {
+                    found.add(child);
+                }
+            }
+        }
+        return found;
     }
 
     @Override
