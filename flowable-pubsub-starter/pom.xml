@@ -271,15 +271,10 @@
             <classpathDependencyExclude>${other-line.app-engine}-api</classpathDependencyExclude>
             <classpathDependencyExclude>${other-line.app-engine}-spring</classpathDependencyExclude>
           </classpathDependencyExcludes>
+          <!-- SoakTest, SendOutageTest and PartialOutageTest mostly wait: they begin early, beside the others. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <!-- SoakTest and SendOutageTest mostly wait: they begin early, beside the others. -->
-              <runOrder>reversealphabetical</runOrder>
-            </configuration>
-          </execution>
           <!-- The channel's failure and outage tests, on SpringBootHost. -->
           <execution>
             <id>spring-boot</id>
