@@ -232,7 +232,7 @@
             <configuration>
               <!-- The same on every machine, and with short ones at the end: no fork waits for a long one. -->
               <runOrder>reversealphabetical</runOrder>
-              <excludedGroups>alone,${tests.excluded},${tests.extended}</excludedGroups>
+              <excludedGroups>alone,${tests.excluded},${tests.excluded.plain},${tests.extended}</excludedGroups>
             </configuration>
           </execution>
           <!-- Those that stop nodes, fill the machine or look at the clock have it for themselves. -->

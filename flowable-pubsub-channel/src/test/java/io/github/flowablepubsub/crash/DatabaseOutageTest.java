@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** MassTransit#5822: the database goes away while messages are relayed. No spin, no loss, each effect once and in order. */
-@Tag("once") // on one Flowable line, see .ci/run
 @Tag("spring-boot")
 @Tag("extended")
 class DatabaseOutageTest {

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** PostgreSQL and poolers end sessions and lose prepared statements; neither is a message's fault. */
-@Tag("once")
 @Tag("spring-boot")
 @Tag("extended")
 class SessionTimeoutTest {

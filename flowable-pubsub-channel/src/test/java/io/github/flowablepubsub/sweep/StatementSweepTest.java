@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * call of each step, for every N and every {@link Fault}. By default it runs a seeded sample; {@code -Dsweep.plays=all} runs all.
  */
 @Tag("extended")
-@Tag("once")
 @Tag("spring-boot")
 class StatementSweepTest {
 
