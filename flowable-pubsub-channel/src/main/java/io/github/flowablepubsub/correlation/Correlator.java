@@ -377,6 +377,11 @@ public class Correlator {
         return new NoMatchDiagnosis(receivers).describe(session, message, found);
     }
 
+    /** Returns why a message with this reading could not be delivered now; null if it could. Changes nothing. */
+    public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading) {
+        return find(channel, reading).rejection();
+    }
+
     /** All subscriptions that match an event now, start events included. Changes nothing. */
     public List<Subscription> matching(RegisteredChannel channel, EventInstance event, int limit) {
         Route route = route(event, channel.config());

@@ -27,10 +27,23 @@ final class ChannelControl {
         this.paused = paused;
     }
 
+    /** Returns a channel that this node can use, or throws {@link IllegalArgumentException}. */
+    RegisteredChannel known(ChannelId channel) {
+        String unusable = channels.unusable().get(channel);
+        return channels.find(channel)
+                .orElseThrow(() -> unusable == null
+                        ? notDeployed(channel)
+                        : new IllegalArgumentException("Channel " + channel + " can't be used: " + unusable));
+    }
+
+    private IllegalArgumentException notDeployed(ChannelId channel) {
+        return new IllegalArgumentException("There is no inbound Pub/Sub channel " + channel + "; deployed: "
+                + channels.all().stream().map(RegisteredChannel::id).toList());
+    }
+
     void pause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
         if (!channels.isDeployed(channel)) {
-            throw new IllegalArgumentException("There is no inbound Pub/Sub channel " + channel + "; deployed: "
-                    + channels.all().stream().map(RegisteredChannel::id).toList());
+            throw notDeployed(channel);
         }
         try {
             writePause(channel, scope, action);

@@ -6,12 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a dry run of an edit: how the edited message would be read, and which receivers match it now. It quotes
- * the body.
+ * The result of a dry run of an edit or of a new message: how the message would be read, and which receivers match it
+ * now. It quotes the body.
  *
- * @param problem why the edit would be refused; null if it would be accepted
- * @param correlationKey the correlation key after the edit; null if there is none, or the edit would be refused
- * @param events the events in the edited message; empty if the edit would be refused
+ * @param problem why the edit would be refused, or the new message would be parked or filtered; otherwise null
+ * @param correlationKey the message's correlation key; null if it has none, or can't be read
+ * @param events the events in the message; empty if it can't be read, or is filtered
  * @param warning says that the edit may take the message from one business object to another; null if it keeps its
  *     key, or only corrects the spelling of a key that has no instance
  */
@@ -28,7 +28,7 @@ public record EditPreview(
     }
 
     /**
-     * One event that the edited message would produce.
+     * One event that the message would produce.
      *
      * @param fields the fields that have a value, as text
      * @param receivers up to ten matching subscriptions; one without an instance is a start event

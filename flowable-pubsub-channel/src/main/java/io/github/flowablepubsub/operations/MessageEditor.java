@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -20,6 +21,8 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +31,7 @@ import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 
-/** Checks and previews new content for a parked or waiting message, and writes it with its keys. */
+/** Previews how a channel reads content from an operator, and writes edited content with its keys. */
 @Internal
 public final class MessageEditor {
     /** Pub/Sub's message size limit, which also applies to edited messages. */
@@ -36,6 +39,9 @@ public final class MessageEditor {
 
     private static final int MAX_RECEIVERS = 10;
     private static final int MAX_FIELD = 1000;
+
+    /** Stands in for the id of a message that was never published. */
+    private static final String PREVIEW_ID = "preview";
 
     private final ChannelRegistry channels;
     private final MessageReader reader;
@@ -53,20 +59,41 @@ public final class MessageEditor {
 
     private record Refused(String problem) implements Checked {}
 
-    private record Accepted(RegisteredChannel channel, List<EventInstance> events, NewMessage message)
+    private record Accepted(RegisteredChannel channel, ReadResult.Events reading, NewMessage message)
             implements Checked {}
 
+    /** Previews an edit of a row. */
     EditPreview preview(InboxMessage row, InboxContent content) {
-        Checked checked = check(row, content);
-        if (checked instanceof Accepted edit) {
+        return preview(check(row, content), edit -> null);
+    }
+
+    /** Previews a message that was never published. */
+    EditPreview preview(RegisteredChannel channel, InboxContent content) {
+        Incoming message = content.incoming(PREVIEW_ID, null, OffsetDateTime.now(ZoneOffset.UTC));
+        return preview(read(channel, message, content, null, "message"), this::whyParked);
+    }
+
+    private EditPreview preview(Checked checked, Function<Accepted, @Nullable String> problem) {
+        if (checked instanceof Accepted read) {
             return new EditPreview(
-                    null,
-                    edit.message().correlationKey(),
-                    edit.events().stream()
-                            .map(event -> preview(edit.channel(), event))
+                    problem.apply(read),
+                    read.message().correlationKey(),
+                    read.reading().events().stream()
+                            .map(event -> preview(read.channel(), event))
                             .toList());
         }
         return new EditPreview(((Refused) checked).problem(), null, List.of());
+    }
+
+    /** Returns why a readable message would be parked at once; null if it would be delivered, or wait. */
+    private @Nullable String whyParked(Accepted read) {
+        if (read.channel().config().policy(read.message().eventKey()).parking().onArrival()) {
+            return "The message would be parked, because the channel sets policy.parking.onArrival";
+        }
+        Outcome.Undelivered rejection = correlator.rejection(read.channel(), read.reading());
+        return rejection == null || rejection.awaited() != null
+                ? null
+                : "The message would be parked as " + rejection.reason() + ". " + rejection.detail();
     }
 
     private EditPreview.Event preview(RegisteredChannel channel, EventInstance event) {
@@ -109,26 +136,38 @@ public final class MessageEditor {
         } else if (channel == null) {
             return new Refused(
                     "This node knows no channel " + row.channel() + ": deploy it, or use a node that has it");
-        } else if (content.body().length + content.attributes().length() > MAX_BYTES) {
-            return new Refused("The edited message is larger than Pub/Sub's limit of 10 MB");
+        }
+        Incoming message = content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
+        return read(channel, message, content, row.eventKey(), "edited message");
+    }
+
+    /**
+     * Reads content with the definitions that are deployed now.
+     *
+     * @param eventKey the event key of the message's row; null if it has none
+     * @param noun what a refusal calls the message
+     */
+    private Checked read(
+            RegisteredChannel channel, Incoming message, InboxContent content, @Nullable String eventKey, String noun) {
+        if (message.body().length + content.attributes().length() > MAX_BYTES) {
+            return new Refused("The " + noun + " is larger than Pub/Sub's limit of 10 MB");
         }
         reader.refresh();
-        Incoming message = content.incoming(row.messageId(), row.orderingKey(), row.publishedAt());
         KeyReader.Result read;
         try {
-            read = new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
+            read = new KeyReader(reader, eventKey).read(channel, message, Strings.nullToEmpty(message.orderingKey()));
         } catch (SchemaUnavailableException e) {
-            return new Refused("The edited message can't be read now. " + e.getMessage());
+            return new Refused("The " + noun + " can't be read now. " + e.getMessage());
         }
         if (read.reading() instanceof ReadResult.Events events) {
-            return new Accepted(channel, events.events(), read.row(channel.id(), message, content, null, null));
+            return new Accepted(channel, events, read.row(channel.id(), message, content, null, null));
         } else if (read.reading() instanceof ReadResult.Unreadable unreadable) {
-            return new Refused("The edited message can't be read. "
+            return new Refused("The " + noun + " can't be read. "
                     + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
                             .summary());
         } else if (read.reading() instanceof ReadResult.UnknownEvent unknown) {
             return new Refused("No event definition has the key " + Texts.printable(unknown.eventKey()));
         }
-        return new Refused("The channel's filter would drop the edited message");
+        return new Refused("The channel's filter would drop the " + noun);
     }
 }

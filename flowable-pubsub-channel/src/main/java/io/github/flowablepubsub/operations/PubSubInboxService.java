@@ -278,6 +278,17 @@ public final class PubSubInboxService {
     }
 
     /**
+     * Shows how a channel would read a new message, and who would receive it now. Stores and triggers nothing. The
+     * channel's beans are called, except for a claim check. Deduplication and older messages are not considered.
+     *
+     * @throws IllegalArgumentException if this node does not know the channel
+     */
+    public EditPreview preview(ChannelId channel, byte[] body, Map<String, String> attributes) {
+        RegisteredChannel known = control.known(channel);
+        return transactions.call(session -> editor.preview(known, InboxContent.of(body, attributes)));
+    }
+
+    /**
      * Replaces the body and attributes of a parked or waiting message, and retries it. The message gets its new
      * ordering, correlation and deduplication keys in the transaction of the edit, and keeps its publish time. The
      * {@link #original} is kept, and a redelivery of it is still a duplicate.

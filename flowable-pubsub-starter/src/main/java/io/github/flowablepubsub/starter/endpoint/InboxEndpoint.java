@@ -231,7 +231,7 @@ public class InboxEndpoint {
     }
 
     /**
-     * Edits a message, pauses or resumes a channel, or retries a send or jobs.
+     * Previews or edits a message, pauses or resumes a channel, or retries a send or jobs.
      *
      * @param key the id of the row, the key of the channel, or the id of the job; {@code selected} for the jobs in
      *     {@code ids}
@@ -273,6 +273,7 @@ public class InboxEndpoint {
                                 InboxParameters.seen(row, null, null, nextAttempt), edit, who, given(why)))
                         .orElse(InboxViews.missing(id));
             }
+            case "channels/*/preview" -> messages.preview(new ChannelId(key, given(channelTenant)), edit);
             case "channels/*/pause" -> channels.pause(new ChannelId(key, given(channelTenant)), scope, who, given(why));
             case "channels/*/resume" -> channels.resume(new ChannelId(key, given(channelTenant)), who, why);
             case "sends/*/retry" -> orders.retrySend(key, who, why);
@@ -286,6 +287,7 @@ public class InboxEndpoint {
                         List.of(
                                 "messages/*/preview",
                                 "messages/*/edit",
+                                "channels/*/preview",
                                 "channels/*/pause",
                                 "channels/*/resume",
                                 "sends/*/retry",

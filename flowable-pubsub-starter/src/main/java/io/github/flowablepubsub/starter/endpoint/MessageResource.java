@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
@@ -149,6 +151,12 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
                 .orElse(InboxViews.missing(id)));
     }
 
+    WebEndpointResponse<Object> preview(ChannelId channel, Edit message) {
+        InboxContent empty = InboxContent.of(new byte[0], Map.of());
+        return withPayloads(
+                () -> Responses.ok(service.preview(channel, message.body(empty), message.attributeMap(empty))));
+    }
+
     WebEndpointResponse<Object> edit(Seen seen, Edit edit, String actor, String why) {
         return withContent(
                 seen.id(),
@@ -158,11 +166,15 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
 
     private WebEndpointResponse<Object> withContent(
             long id, Function<InboxContent, WebEndpointResponse<Object>> action) {
+        return withPayloads(() -> service.content(id).map(action).orElse(InboxViews.missing(id)));
+    }
+
+    private WebEndpointResponse<Object> withPayloads(Supplier<WebEndpointResponse<Object>> action) {
         if (!views.showPayload()) {
             return Responses.problem(
                     Responses.FORBIDDEN,
-                    "Editing reveals the body, so it needs flowable.pubsub.admin.show-payload=true");
+                    "An edit or preview reveals the body, so it needs flowable.pubsub.admin.show-payload=true");
         }
-        return service.content(id).map(action).orElse(InboxViews.missing(id));
+        return action.get();
     }
 }

@@ -1,0 +1,75 @@
+package io.github.flowablepubsub.operations;
+
+import static io.github.flowablepubsub.lab.BillingLab.body;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.lab.BillingLab;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** A message can be tried on a channel without sending it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PreviewTest {
+
+    private final BillingLab lab = new BillingLab();
+    private final ChannelId orders = lab.channel("orders", "{}");
+
+    @AfterAll
+    void close() {
+        lab.close();
+    }
+
+    @Test
+    void showsEventKeyFieldsAndReceivers_andChangesNothing() {
+        lab.start("A-1");
+
+        EditPreview preview = preview(body("paid", "A-1", "first"));
+
+        assertThat(preview.problem()).isNull();
+        assertThat(preview.correlationKey()).isEqualTo("A-1");
+        assertThat(preview.events()).singleElement().satisfies(event -> {
+            assertThat(event.key()).isEqualTo("paid");
+            assertThat(event.fields()).containsEntry("text", "first");
+            assertThat(event.receivers()).extracting(Subscription::activity).containsExactly("paid");
+        });
+        assertThat(lab.inbox.rows()).isEmpty();
+        assertThat(lab.billed).isEmpty();
+    }
+
+    @Test
+    void anEarlyMessageHasNoProblem_andNoReceiver() {
+        EditPreview preview = preview(body("paid", "early", ""));
+
+        assertThat(preview.problem()).isNull();
+        assertThat(preview.events().get(0).receivers()).isEmpty();
+    }
+
+    @Test
+    void saysWhyAMessageWouldBeParked() {
+        lab.start("twice");
+        lab.start("twice");
+
+        assertThat(preview("{").problem()).startsWith("The message can't be read.");
+        assertThat(preview(body("lost", "A-1", "")).problem()).isEqualTo("No event definition has the key lost");
+        assertThat(preview(body("paid", "twice", "")).problem()).contains("parked as AMBIGUOUS");
+        assertThat(preview("{\"type\": \"paid\", \"auftrag_id\": \"A-1\"}").problem())
+                .contains("parked as NO_CORRELATION_VALUE", "/auftrag_id exists");
+    }
+
+    @Test
+    void anUnknownChannelIsRefusedWithTheKnownOnes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> lab.operator.preview(new ChannelId("order", ""), new byte[0], Map.of()))
+                .withMessageContaining("[orders]");
+    }
+
+    private EditPreview preview(String body) {
+        return lab.operator.preview(orders, body.getBytes(UTF_8), Map.of());
+    }
+}
