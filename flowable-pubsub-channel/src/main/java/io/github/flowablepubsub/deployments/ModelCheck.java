@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
@@ -70,7 +69,7 @@ public final class ModelCheck {
     /**
      * Checks what is deployed when the plugin starts.
      *
-     * @throws FlowableException in the mode {@code FAIL}, if there are errors
+     * @throws ModelCheckException in the mode {@code FAIL}, if there are errors
      */
     public synchronized void checkAtStart() {
         if (mode == ModelCheckMode.OFF) {
@@ -82,14 +81,7 @@ public final class ModelCheck {
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .toList();
         if (mode == ModelCheckMode.FAIL && !errors.isEmpty()) {
-            throw new FlowableException(
-                    errors.stream()
-                            .map(ModelCheck::describe)
-                            .collect(
-                                    Collectors.joining(
-                                            "\n - ",
-                                            "The deployed models do not fit together, and flowable.pubsub.model-check.mode is fail:\n - ",
-                                            "\nA file that was renamed or deleted stays deployed until you undeploy it. See docs/model-check.md")));
+            throw new ModelCheckException(errors);
         }
     }
 
@@ -169,7 +161,7 @@ public final class ModelCheck {
                 .toList();
     }
 
-    private static String describe(ModelFinding finding) {
+    static String describe(ModelFinding finding) {
         return finding + " If it is intended, add " + finding.ignoreEntry() + " to flowable.pubsub.model-check.ignore.";
     }
 

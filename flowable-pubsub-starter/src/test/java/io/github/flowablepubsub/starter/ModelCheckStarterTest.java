@@ -11,6 +11,9 @@ import org.flowable.engine.ProcessEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The model check on auto-deployed files, whose process waits without a correlation parameter. */
@@ -44,11 +47,21 @@ class ModelCheckStarterTest {
     }
 
     @Test
-    void inTheModeFailTheAppDoesNotStart() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void inTheModeFailTheAppDoesNotStartAndReportsWhyWithoutAStackTrace(CapturedOutput log) {
         assertThatThrownBy(() -> app.run(WRONG_PROCESS, FAIL).close())
                 .rootCause()
                 .hasMessageContainingAll(
                         "MISSING_CORRELATION in auftrag.bpmn20.xml, at warten", "model-check.mode is fail");
+        assertThat(log.getAll())
+                .containsSubsequence(
+                        "APPLICATION FAILED TO START",
+                        "MISSING_CORRELATION in auftrag.bpmn20.xml, at warten",
+                        "Action:",
+                        "model-check.ignore",
+                        "MISSING_CORRELATION:",
+                        "/warten")
+                .doesNotContain("ModelCheck.checkAtStart");
     }
 
     @Test
