@@ -16,31 +16,23 @@ final class Constants {
 
     /** Matches the names that people give to an identifier: {@code orderId}, {@code order_no}, {@code order.number}. */
     private static final Pattern NAMES_AN_ID =
-            Pattern.compile("([a-z][\\w.]*[._])?(id|key|number|nr|no)|[a-z][\\w.]*(Id|ID|Key|Number|Nr|No)");
-
-    /** Matches those of these names that are also common values, such as the country {@code no} or {@code defaultKey}. */
-    private static final Pattern ALSO_A_VALUE = Pattern.compile("id|number|nr|no|.*[kK]ey");
+            Pattern.compile("[a-z][\\w.]*([._](id|key|number|nr|no)|Id|ID|Key|Number|Nr|No)");
 
     private Constants() {}
 
     /**
      * Returns how sure it is that the constant is a variable's name whose <code>${…}</code> was forgotten; empty if nothing
-     * suggests it. It is an error if it is the field's own name, has broken expression syntax, or names an identifier
-     * where the field holds one.
+     * suggests it. Only the field's own name is an error: any other name may be a real value, such as that of a changed field.
      */
     static Optional<Severity> forgottenExpression(String field, String value) {
-        boolean likeField = letters(value).equals(letters(field));
-        boolean namesAnId = NAMES_AN_ID.matcher(value).matches();
-        boolean holdsAnId = NAMES_AN_ID.matcher(field).matches();
-        if (value.equals(field)
-                || BROKEN.matcher(value).matches()
-                || (holdsAnId && likeField)
-                || (holdsAnId && namesAnId && !ALSO_A_VALUE.matcher(value).matches())) {
+        boolean broken = BROKEN.matcher(value).matches();
+        if (field.equals(broken ? Expressions.bare(value) : value)) {
             return Optional.of(Severity.ERROR);
         }
-        return likeField || (namesAnId && value.length() > "number".length())
-                ? Optional.of(Severity.HINT)
-                : Optional.empty();
+        boolean resembles = broken
+                || letters(value).equals(letters(field))
+                || NAMES_AN_ID.matcher(value).matches();
+        return resembles ? Optional.of(Severity.HINT) : Optional.empty();
     }
 
     /** Returns whether a field of this type holds a number or a boolean. */

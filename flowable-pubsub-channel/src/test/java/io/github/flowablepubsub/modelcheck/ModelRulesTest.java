@@ -155,6 +155,28 @@ class ModelRulesTest extends SharedShop {
                         PAYMENTS,
                         REGIONAL,
                         waitsIn("REGION")),
+                mayBeAVariable("another variable's name", "orderId", "order.id", "${order.id}"),
+                mayBeAVariable("the parameter's name in another spelling", "orderId", "order_id", "${order_id}"),
+                mayBeAVariable("no dollar sign", "orderId", "{auftrag}", "${auftrag}"),
+                mayBeAVariable("no braces", "orderId", "$auftrag", "${auftrag}"),
+                mayBeAVariable("the name of a changed field", "fieldKey", "phoneNumber", "${phoneNumber}"),
+                finds(
+                        "another variable's name is sent",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "source=\"${orderNumber}\"",
+                        OUT,
+                        PAID,
+                        order(send(
+                                "paid",
+                                "requests",
+                                in("orderNumber", "orderId").replace("source", "sourceExpression")))),
+                finds(
+                        "the name of a field to search by is sent",
+                        "CONSTANT_FIELD_VALUE:send",
+                        "may be meant",
+                        OUT,
+                        PAID.replace("amount", "searchKey"),
+                        order(send("paid", "requests", in("customerNumber", "searchKey")))),
                 finds(
                         "a sent text like an id",
                         "CONSTANT_FIELD_VALUE:send",
@@ -220,6 +242,11 @@ class ModelRulesTest extends SharedShop {
     private static String instances(int count, String attributes) {
         return "<multiInstanceLoopCharacteristics " + attributes + "><loopCardinality>" + count
                 + "</loopCardinality></multiInstanceLoopCharacteristics>";
+    }
+
+    private static Case mayBeAVariable(String name, String parameter, String value, String says) {
+        String event = PAID.replace("orderId", parameter);
+        return finds(name, "CONSTANT_CORRELATION_VALUE:wait", says, PAYMENTS, event, waits(parameter, value));
     }
 
     private static String waitsIn(String region) {
@@ -402,16 +429,6 @@ class ModelRulesTest extends SharedShop {
                         OUT,
                         PAID,
                         order(send("paid", "requests", in("orderId", "orderId")))),
-                finds(
-                        "another variable's name is sent",
-                        "CONSTANT_FIELD_VALUE:send",
-                        "source=\"${orderNumber}\"",
-                        OUT,
-                        PAID,
-                        order(send(
-                                "paid",
-                                "requests",
-                                in("orderNumber", "orderId").replace("source", "sourceExpression")))),
                 finds(
                         "a text is sent as an integer",
                         "CONSTANT_FIELD_VALUE:send",
@@ -604,26 +621,12 @@ class ModelRulesTest extends SharedShop {
                         PAID,
                         waits("orderId", "orderId")),
                 finds(
-                        "another variable's name",
+                        "the parameter's name without a dollar sign",
                         "CONSTANT_CORRELATION_VALUE:wait",
-                        "${order.id}",
+                        "value=\"${orderId}\"",
                         PAYMENTS,
                         PAID,
-                        waits("orderId", "order.id")),
-                finds(
-                        "no dollar sign",
-                        "CONSTANT_CORRELATION_VALUE:wait",
-                        "${auftrag}",
-                        PAYMENTS,
-                        PAID,
-                        waits("orderId", "{auftrag}")),
-                finds(
-                        "no braces",
-                        "CONSTANT_CORRELATION_VALUE:wait",
-                        "${auftrag}",
-                        PAYMENTS,
-                        PAID,
-                        waits("orderId", "$auftrag")),
+                        waits("orderId", "{orderId}")),
                 finds(
                         "no value",
                         "CONSTANT_CORRELATION_VALUE:wait",
