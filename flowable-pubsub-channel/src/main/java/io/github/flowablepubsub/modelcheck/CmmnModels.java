@@ -13,6 +13,7 @@ import org.flowable.cmmn.model.Case;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.cmmn.model.PlanItem;
 import org.flowable.cmmn.model.PlanItemControl;
+import org.flowable.cmmn.model.PlanItemDefinition;
 import org.flowable.cmmn.model.SendEventServiceTask;
 import org.flowable.cmmn.model.Stage;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +43,9 @@ public final class CmmnModels {
         for (SendEventServiceTask task : plan.findPlanItemDefinitionsOfType(SendEventServiceTask.class, true)) {
             Extensions send = extensions(task);
             senders.add(send.sender(task.getId(), task.getEventType(), send.inParameters()));
-            ignored.addAll(IgnoredSettings.of(task.getId(), task.getEventType(), send));
+            ignored.addAll(IgnoredSettings.ofSendTask(task.getId(), task.getEventType(), send));
         }
-        return new Model(origin, true, receivers, senders, rivals(plan), ignored);
+        return new Model(origin, true, receivers, senders, rivals(model), ignored);
     }
 
     private static Receiver receiver(GenericEventListener listener) {
@@ -52,16 +53,27 @@ public final class CmmnModels {
     }
 
     /** Finds the listeners that subscribe to the same key at the same moment: when a stage becomes active. */
-    private static List<Rivals> rivals(Stage plan) {
+    private static List<Rivals> rivals(Case model) {
+        Stage plan = model.getPlanModel();
+        boolean certain = !hasLifecycleListeners(model);
         List<Stage> stages = new ArrayList<>(List.of(plan));
         stages.addAll(plan.findPlanItemDefinitionsOfType(Stage.class, true));
         Set<Rivals> rivals = new LinkedHashSet<>();
         for (Stage stage : stages) {
             for (List<Receiver> sameKey : WaitKey.shared(listeningAtOnce(stage))) {
-                sameKey.stream().skip(1).forEach(other -> rivals.add(new Rivals(sameKey.get(0), other, true)));
+                sameKey.stream().skip(1).forEach(other -> rivals.add(new Rivals(sameKey.get(0), other, certain)));
             }
         }
         return List.copyOf(rivals);
+    }
+
+    /** A lifecycle listener may set a key's variable between two subscriptions, for example locally in each stage. */
+    private static boolean hasLifecycleListeners(Case model) {
+        Stage plan = model.getPlanModel();
+        return !model.getLifecycleListeners().isEmpty()
+                || !plan.getLifecycleListeners().isEmpty()
+                || plan.findPlanItemDefinitionsOfType(PlanItemDefinition.class, true).stream()
+                        .anyMatch(item -> !item.getLifecycleListeners().isEmpty());
     }
 
     private static List<Receiver> listeningAtOnce(Stage stage) {

@@ -52,14 +52,12 @@ record Extensions(Function<String, List<Element>> byName) {
         return values;
     }
 
-    /** Returns the sources of the in parameters by target. */
+    /** Returns the sources of the in parameters of a case's task, by target. */
     Map<String, String> inParameters() {
         Map<String, String> sources = new LinkedHashMap<>();
         for (Element parameter : byName.apply("eventInParameter")) {
-            String expression = parameter.attribute().apply("sourceExpression");
             sources.put(
-                    parameter.attribute().apply("target"),
-                    expression.isEmpty() ? parameter.attribute().apply("source") : expression);
+                    parameter.attribute().apply("target"), parameter.attribute().apply("source"));
         }
         sources.remove("");
         return sources;

@@ -39,6 +39,23 @@ final class IgnoredSettings {
         return settings.found;
     }
 
+    /** Checks a send task of a case, which unlike that of a process reads only {@code source} on an in parameter. */
+    static List<IgnoredSetting> ofSendTask(String element, String eventType, Extensions extensions) {
+        IgnoredSettings settings = new IgnoredSettings(element, eventType);
+        settings.extensions(extensions);
+        for (Extensions.Element in : extensions.byName().apply("eventInParameter")) {
+            String expression = in.attribute().apply("sourceExpression");
+            if (in.attribute().apply("source").isEmpty() && !expression.isEmpty()) {
+                settings.add(
+                        Severity.ERROR,
+                        "Flowable ignores sourceExpression on an in parameter of a case.",
+                        "The send fails with a NullPointerException.",
+                        "Write source=\"" + expression + "\".");
+            }
+        }
+        return settings.found;
+    }
+
     /**
      * Checks a node of a process.
      *
