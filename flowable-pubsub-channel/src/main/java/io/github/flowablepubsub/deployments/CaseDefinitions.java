@@ -3,6 +3,7 @@ package io.github.flowablepubsub.deployments;
 import io.github.flowablepubsub.modelcheck.CmmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
+import io.github.flowablepubsub.modelcheck.Origin;
 import java.util.List;
 import java.util.Set;
 import org.flowable.cmmn.api.CmmnRepositoryService;
@@ -35,6 +36,19 @@ final class CaseDefinitions {
                                 .count()
                         > 0)
                 .toList();
+    }
+
+    /** Returns the cases that the latest version of their file no longer has. */
+    static Set<Origin> dropped(Object engine) {
+        CmmnRepositoryService repository = ((CmmnEngineConfiguration) engine).getCmmnRepositoryService();
+        List<ModelVersion> versions = repository.createCaseDefinitionQuery().list().stream()
+                .map(found -> new ModelVersion(
+                        definition(repository, found).origin(),
+                        found.getVersion(),
+                        found.getResourceName(),
+                        found.getDeploymentId()))
+                .toList();
+        return ModelVersion.dropped(versions, repository.createDeploymentQuery().list());
     }
 
     private static Definition<Model> definition(CmmnRepositoryService repository, CaseDefinition found) {

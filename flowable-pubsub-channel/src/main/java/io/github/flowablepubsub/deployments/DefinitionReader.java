@@ -2,6 +2,7 @@ package io.github.flowablepubsub.deployments;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.deployments.Definition.Version;
@@ -181,7 +182,21 @@ final class DefinitionReader {
                 .toList();
         List<Model> models = listing.models().stream().map(this::model).toList();
         return new Deployed(
-                models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models, listing));
+                models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models, listing), this::dropped);
+    }
+
+    /** Returns the processes and cases that the latest version of their file no longer has. */
+    private Set<Origin> dropped() {
+        RepositoryService repository = engine.getRepositoryService();
+        List<ModelVersion> versions = repository.createProcessDefinitionQuery().list().stream()
+                .filter(found -> found.getDerivedFrom() == null) // a dynamic change copies only one process of a file
+                .map(found -> new ModelVersion(
+                        process(found).origin(), found.getVersion(), found.getResourceName(), found.getDeploymentId()))
+                .toList();
+        Set<Origin> processes =
+                ModelVersion.dropped(versions, repository.createDeploymentQuery().list());
+        Object cmmn = cmmnEngine();
+        return cmmn == null ? processes : Sets.union(processes, CaseDefinitions.dropped(cmmn));
     }
 
     @SuppressWarnings("unchecked") // a version always has the same parser

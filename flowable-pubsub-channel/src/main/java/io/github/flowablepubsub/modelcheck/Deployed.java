@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
+import com.google.common.base.Suppliers;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +24,7 @@ public final class Deployed {
     private final Map<String, List<EventFile>> events;
     private final BinaryOperator<String> fallback;
     private final Set<String> receivedElsewhere;
+    private final Supplier<Set<Origin>> dropped;
     private final Set<String> systemEvents;
 
     /**
@@ -30,18 +33,21 @@ public final class Deployed {
      * @param fallback given a tenant and a definition's key, returns the tenant whose definition is used if the first has none; the
      *     same tenant if there is no fallback
      * @param receivedElsewhere the events that an older version's instance may receive, or that the application's own code consumes
+     * @param dropped returns the models that the latest version of their file no longer has; called only if a rule needs them
      */
     public Deployed(
             List<Model> models,
             List<EventFile> events,
             List<ChannelFile> channels,
             BinaryOperator<String> fallback,
-            Set<String> receivedElsewhere) {
+            Set<String> receivedElsewhere,
+            Supplier<Set<Origin>> dropped) {
         this.models = List.copyOf(models);
         this.channels = List.copyOf(channels);
         this.events = events.stream().collect(Collectors.groupingBy(EventFile::key, TreeMap::new, Collectors.toList()));
         this.fallback = fallback;
         this.receivedElsewhere = Set.copyOf(receivedElsewhere);
+        this.dropped = Suppliers.memoize(dropped::get);
         this.systemEvents = models.stream()
                 .flatMap(model -> model.senders().stream())
                 .filter(Sender::systemChannel)
@@ -59,6 +65,11 @@ public final class Deployed {
 
     boolean isReceivedElsewhere(String eventKey) {
         return receivedElsewhere.contains(eventKey);
+    }
+
+    /** Returns whether the latest version of a model's file no longer has that model. */
+    boolean isDropped(Model model) {
+        return dropped.get().contains(model.origin());
     }
 
     /** Returns the event definition that a tenant's instance or message uses. */

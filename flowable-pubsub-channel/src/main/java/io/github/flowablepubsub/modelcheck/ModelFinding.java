@@ -39,7 +39,7 @@ public record ModelFinding(
 
     /** How sure the model check is of a finding. */
     public enum Severity {
-        /** The files prove the mistake. It is logged as a warning, and stops the start in the mode {@code FAIL}. */
+        /** The files show a mistake, unless the model is unusual by intent. It is logged as a warning, and stops the start in the mode {@code FAIL}. */
         ERROR,
         /** The files suggest a mistake, but the model may be correct. It is logged at INFO, and stops nothing. */
         HINT
@@ -70,7 +70,9 @@ public record ModelFinding(
         /** An in parameter sends a text that looks like a variable's name, or does not fit its field's type. */
         CONSTANT_FIELD_VALUE,
         /** An element has a setting that Flowable ignores, or that can't work. */
-        INEFFECTIVE_SETTING
+        INEFFECTIVE_SETTING,
+        /** A process or case that its file no longer has still starts on the same event as another. */
+        OBSOLETE_START
     }
 
     /** Returns the entry for {@code flowable.pubsub.model-check.ignore} that accepts this finding. */

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds receivers that take messages away from each other. */
+/** Finds receivers that take messages away from each other, or that get one message twice. */
 record RivalRules(Deployed deployed) {
 
     private record Element(Model model, Receiver receiver) {}
@@ -30,7 +31,7 @@ record RivalRules(Deployed deployed) {
                 deployed.models().stream().flatMap(this::ambiguous),
                 byEvent.values().stream().flatMap(elements -> elements.stream()
                         .filter(element -> element.receiver().role().startsByItself())
-                        .flatMap(start -> acrossModels(start, elements))));
+                        .flatMap(start -> Stream.concat(acrossModels(start, elements), obsolete(start, elements)))));
     }
 
     /** Reports each element once, with a certain rival if it has one. */
@@ -117,13 +118,9 @@ record RivalRules(Deployed deployed) {
 
     /** Reports the first receiver of another model that a start event harms. */
     private Stream<Problem> acrossModels(Element start, List<Element> ofEvent) {
-        String event = start.receiver().name();
-        List<Inbound> sources = deployed.sources(event, start.model());
         return ofEvent.stream()
                 .filter(other -> takesAllOf(start, other))
-                .flatMap(other -> deployed.sources(event, other.model()).stream()
-                        .filter(channel -> sources.contains(channel) && reachesBoth(channel, start, other))
-                        .flatMap(channel -> harm(start, other, channel)))
+                .flatMap(other -> commonSources(start, other).flatMap(channel -> harm(start, other, channel)))
                 .limit(1);
     }
 
@@ -157,6 +154,50 @@ record RivalRules(Deployed deployed) {
                 && !other.model().name().equals(start.model().name())
                 && !start.receiver().readsVariables()
                 && other.receiver().correlation().entrySet().containsAll(filter.entrySet());
+    }
+
+    /** Reports a start event that shares its messages with another only because its model was left behind by a newer file. */
+    private Stream<Problem> obsolete(Element start, List<Element> ofEvent) {
+        return ofEvent.stream()
+                .filter(other -> startOnOneMessage(start, other) && deployed.isDropped(start.model()))
+                .flatMap(other -> commonSources(start, other).map(channel -> obsolete(start, other, channel)))
+                .limit(1);
+    }
+
+    private static Problem obsolete(Element start, Element other, Inbound channel) {
+        Model model = start.model();
+        String event = start.receiver().name();
+        return model.origin()
+                .problem(
+                        Code.OBSOLETE_START,
+                        start.receiver().id(),
+                        "The latest version of the file no longer has " + model.name() + ", but it still starts on event "
+                                + event + ", as " + other.model().name() + " does.",
+                        channel.config().policy(event).cardinality() == Cardinality.ONE
+                                ? "A message for both is parked as AMBIGUOUS."
+                                : "One message starts both.",
+                        "Deploy a last version of " + model.name()
+                                + (model.isCase() ? " without an eventType" : " that has only a plain start event")
+                                + "; its running instances continue. Do not delete its deployment.");
+    }
+
+    /** Start events match the same message unless they have different constants for one parameter. */
+    private static boolean startOnOneMessage(Element start, Element other) {
+        return other.receiver().role().startsByItself()
+                && !other.model().name().equals(start.model().name())
+                && !start.receiver().readsVariables()
+                && !other.receiver().readsVariables()
+                && Maps.difference(start.receiver().correlation(), other.receiver().correlation())
+                        .entriesDiffering()
+                        .isEmpty();
+    }
+
+    /** Returns the channels whose messages of the start's event can reach both models. */
+    private Stream<Inbound> commonSources(Element start, Element other) {
+        String event = start.receiver().name();
+        List<Inbound> sources = deployed.sources(event, start.model());
+        return deployed.sources(event, other.model()).stream()
+                .filter(channel -> sources.contains(channel) && reachesBoth(channel, start, other));
     }
 
     /** Returns whether one message of the channel can reach both models. A message that has a tenant stays with it. */

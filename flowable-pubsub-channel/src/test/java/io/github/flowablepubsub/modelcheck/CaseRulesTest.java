@@ -35,12 +35,16 @@ class CaseRulesTest {
     }
 
     private static List<String> found(String start, String plan) {
+        return found("claim", start, plan);
+    }
+
+    private static List<String> found(String key, String start, String plan) {
         lab.deployCase(
                 """
                 <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" xmlns:flowable="http://flowable.org/cmmn" targetNamespace="shop">
-                  <case id="claim">%s<casePlanModel id="plan">%s</casePlanModel></case>
+                  <case id="%s">%s<casePlanModel id="plan">%s</casePlanModel></case>
                 </definitions>"""
-                        .formatted(start, plan));
+                        .formatted(key, start, plan));
         return lab.node.pubsub.inbox().checkModels().stream()
                 .map(finding -> finding.code() + ":" + finding.element())
                 .toList();
@@ -97,6 +101,39 @@ class CaseRulesTest {
         String start = receives("paid", out("${amount}", "amount").replace("source", "sourceExpression"));
 
         assertThat(found(start, task)).containsExactly("CONSTANT_FIELD_VALUE:send", "INEFFECTIVE_SETTING:claim");
+    }
+
+    @Test
+    void aSourceExpressionOnAnInParameterIsFound() {
+        String parameter = "<flowable:eventInParameter sourceExpression='${orderId}' target='orderId'/>";
+        String task = item("send") + "<task id='send' flowable:type='send-event'>"
+                + receives("paid", "<flowable:channelKey>requests</flowable:channelKey>" + parameter) + "</task>";
+
+        assertThat(found(receives("paid", ""), task)).containsExactly("INEFFECTIVE_SETTING:send");
+        assertThat(lab.node.pubsub.inbox().checkModels().toString()).contains("source=\"${orderId}\"");
+    }
+
+    @Test
+    void stagesThatMaySetTheirOwnKeysGetNoError() {
+        String stage =
+                """
+                <stage id='%1$s'><extensionElements><flowable:planItemLifecycleListener targetState='active'
+                  expression="${planItemInstance.setVariableLocal('orderId', '%1$s')}"/></extensionElements>%2$s</stage>""";
+        String plan = item("a") + item("b") + stage.formatted("a", listener("left", BY_ORDER))
+                + stage.formatted("b", listener("right", BY_ORDER));
+
+        assertThat(found("", plan)).isEmpty();
+        assertThat(found("", plan.replaceAll("(?s)<flowable:planItemLifecycleListener.*?/>", "")))
+                .containsExactly("AMBIGUOUS_RECEIVERS:left");
+    }
+
+    @Test
+    void aRenamedCaseKeepsItsStartUntilItIsRetired() {
+        String work = item("work") + "<humanTask id='work'/>";
+        found("complaint", receives("paid", ""), work);
+
+        assertThat(found(receives("paid", ""), work)).containsExactly("OBSOLETE_START:complaint");
+        assertThat(found("complaint", "", work)).isEmpty();
     }
 
     @Test

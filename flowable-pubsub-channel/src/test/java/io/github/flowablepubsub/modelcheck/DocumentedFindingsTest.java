@@ -56,6 +56,12 @@ class DocumentedFindingsTest extends SharedShop {
             case CONSTANT_FIELD_VALUE -> shop.deploy(order(Snippets.send("paid", "requests", snippet)));
             case AMBIGUOUS_RECEIVERS -> shop.deploy(payments, order(waitFor("ship") + waitFor("invoice") + snippet));
             case START_TAKES_MESSAGES -> shop.deploy(payments, waits, process("audit", snippet));
+            case OBSOLETE_START -> {
+                shop.deploy(payments, process("order", Snippets.start("start", "paid", "")));
+                String renamed = process("fulfilment", Snippets.start("start", "paid", ""));
+                shop.deployProcessFile(
+                        "", "order.bpmn", renamed.replace("</definitions>", snippet + "</definitions>"));
+            }
             default -> {
                 String eventType = snippet.contains("eventType") ? "" : "<flowable:eventType>paid</flowable:eventType>";
                 String correlation = snippet.contains("Correlation") || code == ModelFinding.Code.MISSING_CORRELATION

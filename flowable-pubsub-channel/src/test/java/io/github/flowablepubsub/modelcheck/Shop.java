@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.modelcheck;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -47,20 +49,15 @@ public final class Shop implements AutoCloseable {
                 configuration().getEngineConfigurations().get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
     }
 
-    /** Deploys each text as a process, channel or event, whichever it is. */
+    /** Deploys each text as a process, channel or event, whichever it is. A process's file is named after it. */
     public Shop deploy(String... contents) {
         return deployFor("", contents);
     }
 
     public Shop deployFor(String tenant, String... contents) {
         for (String content : contents) {
-
             if (content.startsWith("<")) {
-                processes()
-                        .createDeployment()
-                        .tenantId(tenant)
-                        .addString("shop.bpmn", content)
-                        .deploy();
+                deployProcessFile(tenant, content.replaceFirst("(?s).*?<process id=.([^\"']*).*", "$1.bpmn"), content);
             } else {
                 String extension = content.contains("channelType") ? ".channel" : ".event";
                 node.events()
@@ -71,6 +68,11 @@ public final class Shop implements AutoCloseable {
             }
         }
         return this;
+    }
+
+    void deployProcessFile(String tenant, String path, String content) {
+        processes().createDeployment().tenantId(tenant).addString(path, content).deploy();
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1)); // Flowable orders deployments by the millisecond
     }
 
     public List<ModelFinding> findings() {
