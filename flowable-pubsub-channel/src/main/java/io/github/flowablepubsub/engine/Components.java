@@ -24,6 +24,7 @@ import io.github.flowablepubsub.instances.EngineInstanceQueries;
 import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
 import io.github.flowablepubsub.operations.MessageEditor;
+import io.github.flowablepubsub.operations.MessageEntry;
 import io.github.flowablepubsub.operations.MessageRepair;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
@@ -160,6 +161,7 @@ final class Components {
                 settings.modelCheckMode,
                 settings.ignoredFindings,
                 InstantSource.system());
+        MessageEditor editor = new MessageEditor(channels, reader, delivery.correlator(), store);
         inbox = new PubSubInboxService(
                 transactions,
                 channels,
@@ -170,7 +172,8 @@ final class Components {
                         events,
                         delivery.failures(),
                         relay::offerRepaired),
-                new MessageEditor(channels, reader, delivery.correlator(), store),
+                editor,
+                new MessageEntry(transactions, editor, definitions, events, relay::offerRepaired),
                 paused,
                 new EngineInstanceQueries(transactions, channels),
                 modelCheck);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param id id of the entry; later entries have larger ids
  * @param at time of the action
  * @param actor the operator; null if unknown, as for a dead-letter job that was moved
- * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code PAUSE},
- *     {@code RESUME}, {@code RETRY_SEND}, {@code RETRY_JOB}, {@code RETRY_JOBS} for a job of a bulk operation, or
+ * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code ENTER},
+ *     {@code PAUSE}, {@code RESUME}, {@code RETRY_SEND}, {@code RETRY_JOB}, {@code RETRY_JOBS} for a job of a bulk operation, or
  *     {@code CHANGE_KEY}, which records an edit under the message's former correlation key
  * @param why the operator's reason; null if none was given
  * @param detail what the action applied to, such as the previous state

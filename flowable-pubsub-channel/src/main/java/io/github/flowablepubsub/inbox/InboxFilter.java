@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     parameters
  * @param olderThan minimum time since the message was received, by the database's clock
  * @param errorText text that {@code LAST_ERROR_} contains, ignoring case
+ * @param newerThan maximum time since the message was received, by the database's clock
+ * @param withoutKey whether only messages without a correlation key match
  */
 public record InboxFilter(
         List<MessageState> states,
@@ -32,7 +34,9 @@ public record InboxFilter(
         @Nullable String correlationKey,
         @Nullable String messageId,
         @Nullable Duration olderThan,
-        @Nullable String errorText) {
+        @Nullable String errorText,
+        @Nullable Duration newerThan,
+        boolean withoutKey) {
 
     /** The channel key that selects all channels explicitly, as bulk operations require. */
     public static final String ANY_CHANNEL = "*";
@@ -55,18 +59,47 @@ public record InboxFilter(
     /**
      * Creates a filter with an unmodifiable copy of the states.
      *
-     * @throws IllegalArgumentException if there is no state, or {@code olderThan} is negative
+     * @throws IllegalArgumentException if there is no state, or an age is negative
      */
     public InboxFilter {
         if (states.isEmpty()) {
             throw new IllegalArgumentException("A filter of inbox messages names no state; allowed: one or more of "
                     + EnumSet.allOf(MessageState.class));
         }
-        if (olderThan != null && olderThan.isNegative()) {
-            throw new IllegalArgumentException(
-                    "A filter's age (olderThan) is " + olderThan + ", allowed: PT0S or longer");
-        }
+        checkAge("olderThan", olderThan);
+        checkAge("newerThan", newerThan);
         states = List.copyOf(EnumSet.copyOf(states));
+    }
+
+    /** Creates a filter that has no maximum age, and matches messages with and without a key. */
+    public InboxFilter(
+            List<MessageState> states,
+            @Nullable String channelKey,
+            @Nullable String channelTenantId,
+            @Nullable Reason reason,
+            @Nullable String eventKey,
+            @Nullable String correlationKey,
+            @Nullable String messageId,
+            @Nullable Duration olderThan,
+            @Nullable String errorText) {
+        this(
+                states,
+                channelKey,
+                channelTenantId,
+                reason,
+                eventKey,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                null,
+                false);
+    }
+
+    private static void checkAge(String name, @Nullable Duration age) {
+        if (age != null && age.isNegative()) {
+            throw new IllegalArgumentException("A filter's age (" + name + ") is " + age + ", allowed: PT0S or longer");
+        }
     }
 
     /**
@@ -102,7 +135,17 @@ public record InboxFilter(
     private InboxFilter with(
             Collection<MessageState> some, @Nullable String channel, @Nullable Reason why, @Nullable String key) {
         return new InboxFilter(
-                List.copyOf(some), channel, channelTenantId, why, eventKey, key, messageId, olderThan, errorText);
+                List.copyOf(some),
+                channel,
+                channelTenantId,
+                why,
+                eventKey,
+                key,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
     }
 
     /** Returns whether this filter accepts every channel key. */
@@ -113,6 +156,11 @@ public record InboxFilter(
     @Nullable
     Long olderThanMicros() {
         return olderThan == null ? null : TimeUnit.MICROSECONDS.convert(olderThan);
+    }
+
+    @Nullable
+    Long newerThanMicros() {
+        return newerThan == null ? null : TimeUnit.MICROSECONDS.convert(newerThan);
     }
 
     /** Returns the error text as a LIKE pattern, with its wildcards escaped by {@code !}. */
@@ -141,7 +189,17 @@ public record InboxFilter(
     @Deprecated
     public InboxFilter withChannel(@Nullable String channelKey, @Nullable String channelTenantId) {
         return new InboxFilter(
-                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+                states,
+                channelKey,
+                channelTenantId,
+                reason,
+                eventKey,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
     }
 
     /**
@@ -153,7 +211,17 @@ public record InboxFilter(
     public InboxFilter withKeys(
             @Nullable String eventKey, @Nullable String correlationKey, @Nullable String messageId) {
         return new InboxFilter(
-                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+                states,
+                channelKey,
+                channelTenantId,
+                reason,
+                eventKey,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
     }
 
     /**
@@ -164,7 +232,17 @@ public record InboxFilter(
     @Deprecated
     public InboxFilter withOlderThan(@Nullable Duration olderThan) {
         return new InboxFilter(
-                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+                states,
+                channelKey,
+                channelTenantId,
+                reason,
+                eventKey,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
     }
 
     /**
@@ -175,6 +253,16 @@ public record InboxFilter(
     @Deprecated
     public InboxFilter withErrorText(@Nullable String errorText) {
         return new InboxFilter(
-                states, channelKey, channelTenantId, reason, eventKey, correlationKey, messageId, olderThan, errorText);
+                states,
+                channelKey,
+                channelTenantId,
+                reason,
+                eventKey,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param id id of the row, by which {@code PubSubInboxService} finds the message
  * @param channelTenantId tenant of the channel; empty if it has none
  * @param tenantId tenant of the event; empty if it has none
- * @param messageId the Pub/Sub message id
+ * @param messageId the Pub/Sub message id; it begins with {@value #ENTERED} if an operator entered the message
  * @param eventKey key of the event; null if it could not be read
  * @param correlationKey the correlation value, or {@code a=1,b=2} for several parameters; null if there is none
  * @param orderKey the key of its {@link Lane}, selected by {@code policy.order}
@@ -57,6 +57,9 @@ public record InboxMessage(
         Boolean cleared,
         @Nullable String jobId,
         OffsetDateTime now) {
+
+    /** The start of the id of a message that an operator entered. */
+    public static final String ENTERED = "entered-";
 
     /** Creates a snapshot from all columns of a row. MyBatis maps them by position, in the order of the components. */
     @AutomapConstructor
@@ -139,6 +142,11 @@ public record InboxMessage(
     /** Returns whether the message waits only because an older message of its key goes first. */
     public boolean heldBack() {
         return state == MessageState.WAITING && Reason.HELD_BACK.name().equals(reason);
+    }
+
+    /** Returns whether an operator entered the message. The audit trail says who, and why. */
+    public boolean entered() {
+        return messageId.startsWith(ENTERED);
     }
 
     /** Returns the channel, row id and message id as one text for logs. */

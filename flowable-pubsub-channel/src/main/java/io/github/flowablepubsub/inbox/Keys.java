@@ -95,6 +95,12 @@ public final class Keys {
                 .orElse(stored);
     }
 
+    /** Returns the readable part of a stored key, which has no whitespace around it. Much cheaper than {@link #original}. */
+    public static String withoutHash(String stored) {
+        Matcher hashed = HASHED.matcher(stored);
+        return hashed.matches() ? hashed.group(1) : stored;
+    }
+
     /** Returns a stored key for people to read: with signs for the whitespace around it, or else with a short hash. */
     public static String readable(String stored) {
         String key = original(stored);

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
@@ -47,6 +48,16 @@ public final class EngineInstanceQueries implements InstanceQueries {
     @Override
     public List<WaitingInstance> similar(long row) {
         return transactions.call(session -> new SimilarKeys(session, channels).find(row));
+    }
+
+    @Override
+    public List<InboxMessage> similarMessages(String key) {
+        return transactions.call(session -> SimilarMessages.find(session, channels, key));
+    }
+
+    @Override
+    public @Nullable Awaited awaited(InboxSession session, String instance, String subscription) {
+        return new WaitQuery(session, channels, List.of(Texts.inBasicPlane(instance))).awaited(subscription);
     }
 
     @Override
@@ -105,7 +116,7 @@ public final class EngineInstanceQueries implements InstanceQueries {
     }
 
     @Override
-    public @Nullable String keyChangeWarning(String from, String to) {
+    public @Nullable String keyChangeWarning(String from, @Nullable String to) {
         return transactions
                 .call(session -> Optional.ofNullable(KeyChange.warning(session, channels, from, to)))
                 .orElse(null);

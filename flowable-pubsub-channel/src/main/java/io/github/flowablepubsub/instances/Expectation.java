@@ -83,6 +83,19 @@ record Expectation(
         return point.group().id();
     }
 
+    /** Returns the channels that may bring the awaited event, the likeliest first. */
+    List<RegisteredChannel> sources(Collection<RegisteredChannel> channels) {
+        return channels.stream()
+                .filter(each -> serves(each, point))
+                .map(each -> source(each, point))
+                .sorted(Comparator.comparing(
+                                (Source source) -> !source.channel().id().key().equals(channel))
+                        .thenComparing(MOST_SPECIFIC_FIRST)
+                        .thenComparing(source -> source.channel().id().key()))
+                .map(Source::channel)
+                .toList();
+    }
+
     private static Optional<String> onlyChannel(List<Source> sources) {
         List<String> keys = sources.stream()
                 .map(source -> source.channel().id().key())

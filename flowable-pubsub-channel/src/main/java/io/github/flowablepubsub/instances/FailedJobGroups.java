@@ -20,15 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and groups the failed jobs of the processes and cases that use a Pub/Sub channel, within a transaction. */
 final class FailedJobGroups {
-
-    /** Matches the words that differ from one instance to the next, such as numbers and ids. */
-    private static final Pattern WORD_WITH_DIGIT = Pattern.compile("(?<![\\w-])[a-zA-Z_-]*+\\d[\\w-]*+");
 
     private static final int ID_LENGTH = 16;
 
@@ -39,22 +35,11 @@ final class FailedJobGroups {
 
     /** What the jobs of a group have in common. */
     private record Kind(
-            boolean isCase,
-            String key,
-            String tenant,
-            @Nullable String activity,
-            @Nullable String exception,
-            String cause) {
+            boolean isCase, String key, String tenant, @Nullable String activity, @Nullable String exception) {
 
         String id() {
             String parts = String.join(
-                    "\n",
-                    String.valueOf(isCase),
-                    key,
-                    tenant,
-                    String.valueOf(activity),
-                    String.valueOf(exception),
-                    cause);
+                    "\n", String.valueOf(isCase), key, tenant, String.valueOf(activity), String.valueOf(exception));
             return Keys.sha256(parts.getBytes(StandardCharsets.UTF_8)).substring(0, ID_LENGTH);
         }
     }
@@ -144,14 +129,7 @@ final class FailedJobGroups {
                 continue; // deleted meanwhile, with its jobs
             }
             Kind kind = new Kind(
-                    definition.isCase(),
-                    definition.key(),
-                    definition.tenant(),
-                    place.activity(),
-                    cause.exception(),
-                    WORD_WITH_DIGIT
-                            .matcher(Strings.nullToEmpty(cause.message()))
-                            .replaceAll("#"));
+                    definition.isCase(), definition.key(), definition.tenant(), place.activity(), cause.exception());
             groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, definition, cause));
         }
         return groups;
@@ -174,7 +152,12 @@ final class FailedJobGroups {
                 first.definition().name(),
                 kind.tenant(),
                 describe(first),
-                new FailedJobs.Counts(members.size() - deadLettered, deadLettered));
+                new FailedJobs.Counts(members.size() - deadLettered, deadLettered),
+                members.stream()
+                        .map(member -> member.row().created())
+                        .filter(Objects::nonNull)
+                        .min(Comparator.naturalOrder())
+                        .orElse(null));
     }
 
     private FailedJob describe(Member member) {

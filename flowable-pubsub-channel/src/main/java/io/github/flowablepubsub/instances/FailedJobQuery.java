@@ -30,7 +30,7 @@ final class FailedJobQuery {
         return rows.stream()
                 .map(row -> {
                     FailedJob.State state = FailedJob.State.valueOf(row.state());
-                    RootCause cause = causes.getOrDefault(row.stackTraceId(), new RootCause(null, row.error()));
+                    RootCause cause = RootCause.of(causes.get(row.stackTraceId()), row.error());
                     return new FailedJob(
                             row.id(),
                             state,

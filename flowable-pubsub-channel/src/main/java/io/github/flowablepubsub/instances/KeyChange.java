@@ -11,9 +11,12 @@ final class KeyChange {
     private KeyChange() {}
 
     /** Returns a warning if the edit may take the message to another order; null if it only corrects a spelling. */
-    static @Nullable String warning(InboxSession session, ChannelRegistry channels, String from, String to) {
+    static @Nullable String warning(InboxSession session, ChannelRegistry channels, String from, @Nullable String to) {
         if (from.equals(to)) {
             return null;
+        } else if (to == null) {
+            return "This edit removes the key " + Keys.readable(from)
+                    + ", so no instance that waits for it will receive the message.";
         }
         String change = "This edit takes the message from " + Keys.readable(from) + " to " + Keys.readable(to) + ". ";
         if (new TimelineSearch(session, channels).hasInstance(from)) {

@@ -21,13 +21,23 @@ import org.jspecify.annotations.Nullable;
 record RootCause(@Nullable String exception, @Nullable String message) {
 
     private static final String CAUSED_BY = "\nCaused by: ";
-    private static final Pattern HEADER = Pattern.compile("([\\w.$]+)(?:: (.*))?", Pattern.DOTALL);
+
+    /** Requires a qualified class name, because an external worker may store any text as the stack trace. */
+    private static final Pattern HEADER = Pattern.compile("([\\w$]+\\.[\\w.$]+)(?:: (.*))?", Pattern.DOTALL);
 
     /** Matches the start of a line that follows an exception's message. Those of suppressed ones are indented further. */
     private static final Pattern FRAME = Pattern.compile("\\t+(?:at |\\.\\.\\. |Suppressed: )");
 
     private static final int MAX_MESSAGE = 1000;
     private static final int TRACES_PER_QUERY = 200;
+
+    /** Returns the cause that a job's stack trace shows, with the job's own error if that has no message. */
+    static RootCause of(@Nullable RootCause traced, @Nullable String error) {
+        if (traced == null) {
+            return new RootCause(null, error);
+        }
+        return traced.message() == null ? new RootCause(traced.exception(), error) : traced;
+    }
 
     /** Reads the causes of stack traces, by their ids. */
     static Map<String, RootCause> read(ProgressMapper mapper, Collection<String> stackTraces) {

@@ -37,7 +37,7 @@ final class RootCauseCache {
             if (cause != null) {
                 now.put(Trace.of(job), cause);
             }
-            causes.put(job.id(), cause == null ? new RootCause(null, job.error()) : cause);
+            causes.put(job.id(), RootCause.of(cause, job.error()));
         }
         known = now;
         return causes;

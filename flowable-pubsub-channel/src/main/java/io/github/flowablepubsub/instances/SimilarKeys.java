@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
@@ -15,18 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.flowable.engine.impl.util.CommandContextUtil;
 
 /**
- * Finds the instances that wait for a message's event with another spelling of its key. Subscriptions hold only a hash
+ * Finds the instances that wait for a message's event with another spelling of its key, or with a null key in its
+ * place. Subscriptions hold only a hash
  * of their key, so it looks up the hashes of the spellings that are one typo away, which works among any number of
  * instances. For further spellings, and for plain BPMN messages, it also compares the newest waits.
  */
 final class SimilarKeys {
     private static final int MAX_RESULTS = 5;
-    private static final int MAX_VARIANTS = 5000;
     private static final int HASHES_PER_QUERY = 1000;
     private static final int MAX_COMPARED = 500;
-    private static final String ALPHABET = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-_./ ";
 
     private final InboxSession session;
     private final ChannelRegistry channels;
@@ -39,9 +40,6 @@ final class SimilarKeys {
     List<WaitingInstance> find(long row) {
         InboxMessage message = session.operators().message(row);
         if (message == null || message.correlationKey() == null || message.eventKey() == null) {
-            return List.of();
-        }
-        if (new TimelineSearch(session, channels).hasInstance(message.correlationKey())) {
             return List.of();
         }
         String key = Keys.original(message.correlationKey());
@@ -59,12 +57,36 @@ final class SimilarKeys {
             return List.of();
         }
         List<Cutoff> all = query.cutoffs(groups);
-        Map<String, String> keysByHash = hashes(variants(key), groups);
+        List<WaitRow> nullKeys = query.keys().havingValuesOf(message.correlationKey(), withNullKey(query, groups));
+        if (!nullKeys.isEmpty()) {
+            return query.describe(nullKeys.subList(0, Math.min(MAX_RESULTS, nullKeys.size())), Map.of());
+        } else if (new TimelineSearch(session, channels).hasInstance(message.correlationKey())) {
+            return List.of();
+        }
+        Map<String, String> keysByHash = hashes(Spellings.variants(key), groups);
         Set<WaitRow> rows = new LinkedHashSet<>(query.newest(all, MAX_COMPARED));
         for (List<String> hashes : Iterables.partition(keysByHash.keySet(), HASHES_PER_QUERY)) {
             rows.addAll(session.instances().waitsWith(all, hashes, WaitQuery.hasCases(), MAX_COMPARED));
         }
         return ofOnlySpelling(key, query.describe(new ArrayList<>(rows), keysByHash));
+    }
+
+    private List<WaitRow> withNullKey(WaitQuery query, List<Expectation> groups) {
+        Set<String> hashes = groups.stream()
+                .map(group -> group.point().parameters())
+                .filter(parameters -> !parameters.isEmpty())
+                .map(parameters -> new HashMap<String, Object>(
+                        Maps.transformValues(parameters, value -> value.contains("{") ? "" : value)))
+                .map(CommandContextUtil.getEventRegistry()::generateKey)
+                .collect(Collectors.toSet());
+        return hashes.isEmpty()
+                ? List.of()
+                : query
+                        .known(session.instances()
+                                .waitsWith(query.cutoffs(groups), hashes, WaitQuery.hasCases(), MAX_COMPARED))
+                        .stream()
+                        .filter(query.keys()::isNullKey)
+                        .toList();
     }
 
     private static Map<String, String> hashes(List<String> keys, List<Expectation> groups) {
@@ -78,30 +100,6 @@ final class SimilarKeys {
         Map<String, String> keysByHash = new HashMap<>();
         keys.forEach(key -> CorrelationLookup.hashes(key, single).forEach(hash -> keysByHash.put(hash, key)));
         return keysByHash;
-    }
-
-    /** Returns the spellings that differ in case, in surrounding whitespace or by one typo, the likelier ones first. */
-    private static List<String> variants(String received) {
-        String key = received.strip();
-        Set<String> variants = new LinkedHashSet<>(KeySearch.wordSpellings(key));
-        for (int i = 0; i < key.length(); i++) {
-            variants.add(key.substring(0, i) + key.substring(i + 1));
-            if (i > 0) {
-                variants.add(Spellings.swapped(key, i));
-            }
-        }
-        for (int letter = 0; letter < ALPHABET.length(); letter++) {
-            char typed = ALPHABET.charAt(letter);
-            variants.add(key + typed);
-            for (int i = 0; i < key.length(); i++) {
-                variants.add(key.substring(0, i) + typed + key.substring(i + 1));
-                variants.add(key.substring(0, i) + typed + key.substring(i));
-            }
-        }
-        return variants.stream()
-                .filter(variant -> Spellings.areAlike(key, variant))
-                .limit(MAX_VARIANTS)
-                .toList();
     }
 
     /** Keeps the waits for another spelling of the key, unless there are several such spellings. */

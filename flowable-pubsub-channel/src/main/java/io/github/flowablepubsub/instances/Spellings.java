@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.instances;
 
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,7 +19,34 @@ final class Spellings {
     /** Matches a separator that does not part two numbers. */
     private static final Pattern OPTIONAL_SEPARATOR = Pattern.compile("(?<!\\d)-|-(?!\\d)");
 
+    private static final int MAX_VARIANTS = 5000;
+    private static final String ALPHABET = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-_./ ";
+
     private Spellings() {}
+
+    /** Returns the spellings that differ in case, in surrounding whitespace or by one typo, the likelier ones first. */
+    static List<String> variants(String received) {
+        String key = received.strip();
+        Set<String> variants = new LinkedHashSet<>(KeySearch.wordSpellings(key));
+        for (int i = 0; i < key.length(); i++) {
+            variants.add(key.substring(0, i) + key.substring(i + 1));
+            if (i > 0) {
+                variants.add(swapped(key, i));
+            }
+        }
+        for (int letter = 0; letter < ALPHABET.length(); letter++) {
+            char typed = ALPHABET.charAt(letter);
+            variants.add(key + typed);
+            for (int i = 0; i < key.length(); i++) {
+                variants.add(key.substring(0, i) + typed + key.substring(i + 1));
+                variants.add(key.substring(0, i) + typed + key.substring(i));
+            }
+        }
+        return variants.stream()
+                .filter(variant -> areAlike(key, variant))
+                .limit(MAX_VARIANTS)
+                .toList();
+    }
 
     /** Returns whether the keys differ only in case, separators, look-alike characters, or by two swapped letters. */
     static boolean areAlike(String one, String other) {
@@ -47,7 +77,7 @@ final class Spellings {
     }
 
     /** Returns the key with the character at an index and the one before it swapped. */
-    static String swapped(String key, int index) {
+    private static String swapped(String key, int index) {
         return key.substring(0, index - 1) + key.charAt(index) + key.charAt(index - 1) + key.substring(index + 1);
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.InstanceMapper;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -47,9 +49,17 @@ final class SubscriptionKeys {
 
     /** Returns the keys by subscription id, without those that can't be recovered. */
     Map<String, String> of(List<WaitRow> rows) {
+        return Maps.transformValues(valuesOf(rows), values -> Objects.requireNonNull(Keys.correlationKey(values)));
+    }
+
+    /**
+     * Returns the correlation values by subscription id and parameter, without those that can't be recovered. The value
+     * of a plain BPMN message has the name of its variable.
+     */
+    Map<String, Map<String, String>> valuesOf(List<WaitRow> rows) {
         Map<String, List<VariableText>> variables = variables(rows);
-        Map<List<String>, Map<String, String>> guesses = new HashMap<>();
-        Map<String, String> keys = new HashMap<>();
+        Map<List<String>, Map<String, Map<String, String>>> guesses = new HashMap<>();
+        Map<String, Map<String, String>> found = new HashMap<>();
         for (WaitRow row : rows) {
             List<VariableText> own = variables.getOrDefault(row.instance(), List.of());
             String variable = expectations.apply(row).variable();
@@ -57,16 +67,26 @@ final class SubscriptionKeys {
                 own.stream()
                         .filter(each ->
                                 each.name().equals(variable) && each.scope().equals(row.instance()))
-                        .forEach(each -> keys.put(row.id(), Keys.column(each.text())));
+                        .forEach(each -> found.put(row.id(), Map.of(variable, each.text())));
             } else if (row.configuration() != null) {
-                String key = guesses.computeIfAbsent(List.of(row.instance(), row.group()), unused -> guess(row, own))
+                Map<String, String> values = guesses.computeIfAbsent(
+                                List.of(row.instance(), row.group()), unused -> guess(row, own))
                         .get(row.configuration());
-                if (key != null) {
-                    keys.put(row.id(), key);
+                if (values != null) {
+                    found.put(row.id(), values);
                 }
             }
         }
-        return keys;
+        return found;
+    }
+
+    /** Returns the subscriptions whose instances now have the values of a key, whatever they subscribed with. */
+    List<WaitRow> havingValuesOf(String key, List<WaitRow> rows) {
+        Map<String, List<VariableText>> variables = variables(rows);
+        return rows.stream()
+                .filter(row -> guess(row, variables.getOrDefault(row.instance(), List.of())).values().stream()
+                        .anyMatch(values -> key.equals(Keys.correlationKey(values))))
+                .toList();
     }
 
     boolean isNullKey(WaitRow row) {
@@ -97,9 +117,9 @@ final class SubscriptionKeys {
                 .collect(Collectors.groupingBy(VariableText::instance));
     }
 
-    /** Returns the keys that the instance may have subscribed with, by their hash. */
-    private Map<String, String> guess(WaitRow row, List<VariableText> variables) {
-        List<Map<String, Object>> combinations = List.of(Map.of());
+    /** Returns the values that the instance may have subscribed with, by their hash. */
+    private Map<String, Map<String, String>> guess(WaitRow row, List<VariableText> variables) {
+        List<Map<String, String>> combinations = List.of(Map.of());
         for (var parameter : parameters(row).entrySet()) {
             List<String> values = expand(parameter.getValue(), variables, row.businessKey());
             combinations = combinations.stream()
@@ -107,18 +127,17 @@ final class SubscriptionKeys {
                     .limit(MAX_GUESSES)
                     .toList();
         }
-        Map<String, String> keys = new HashMap<>();
-        for (Map<String, Object> values : combinations) {
-            String key = Keys.correlationKey(values);
-            if (key != null) {
-                keys.put(CommandContextUtil.getEventRegistry().generateKey(values), key);
+        Map<String, Map<String, String>> byHash = new HashMap<>();
+        for (Map<String, String> values : combinations) {
+            if (!values.isEmpty()) {
+                byHash.put(CommandContextUtil.getEventRegistry().generateKey(new HashMap<>(values)), values);
             }
         }
-        return keys;
+        return byHash;
     }
 
-    private static Map<String, Object> with(Map<String, Object> known, String name, String value) {
-        Map<String, Object> more = new HashMap<>(known);
+    private static Map<String, String> with(Map<String, String> known, String name, String value) {
+        Map<String, String> more = new HashMap<>(known);
         more.put(name, value);
         return more;
     }

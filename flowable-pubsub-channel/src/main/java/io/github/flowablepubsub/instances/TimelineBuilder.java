@@ -102,8 +102,9 @@ final class TimelineBuilder {
             failed = failedJobs(unsent);
             addHistory(new SendHistory(session, definitions, sends, unsent));
         }
+        List<Timeline.Instance> named = namedInstances();
         entries.sort(Comparator.comparing(Timeline.Entry::at));
-        return new Timeline(entries, namedInstances(), waiting, unsent, suggestions, complete, failed, moreSuggestions);
+        return new Timeline(entries, named, waiting, unsent, suggestions, complete, failed, moreSuggestions);
     }
 
     private void add(WaitingInstance wait) {
@@ -176,21 +177,28 @@ final class TimelineBuilder {
                         activityNames.getOrDefault(row.id(), Map.of()),
                         Timeline.Status.valueOf(row.status()),
                         row.tenantId(),
-                        row.ended() == null ? positions(row) : List.of()))
+                        row.ended() == null ? addPositions(row) : List.of(),
+                        row.ended() == null ? null : Endings.find(session, definitions, row)))
                 .toList();
     }
 
-    private List<Timeline.Position> positions(InstanceRow instance) {
+    /** Returns the positions of a running instance, and adds its user tasks and timers to the entries. */
+    private List<Timeline.Position> addPositions(InstanceRow instance) {
         List<Timeline.Position> positions = new ArrayList<>();
         for (ProgressMapper.PositionRow row : session.progress().positions(instance.id())) {
             FlowElement element =
                     definitions.element(instance.definition(), row.activity()).orElse(null);
             if (!(element instanceof SubProcess) && !ProgressReader.isListener(element)) {
+                Timeline.Position.Kind kind = kind(element, row);
                 positions.add(new Timeline.Position(
                         row.activity(),
                         definitions.activityName(instance.definition(), row.activity()),
-                        kind(element, row),
+                        kind,
                         row.due()));
+                if (row.since() != null
+                        && (kind == Timeline.Position.Kind.USER_TASK || kind == Timeline.Position.Kind.TIMER)) {
+                    entries.add(new Timeline.Reached(row.since(), instance.id(), row.activity()));
+                }
             }
         }
         return positions;

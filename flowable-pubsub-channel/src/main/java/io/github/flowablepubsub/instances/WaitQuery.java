@@ -3,6 +3,7 @@ package io.github.flowablepubsub.instances;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
@@ -42,7 +43,11 @@ final class WaitQuery {
     /** A page's cursor: the creation time in seconds and nanoseconds, and the id of its last subscription. */
     private static final Pattern CURSOR = Pattern.compile("(\\d{1,11})\\.(\\d{1,9})_(.+)");
 
+    /** The most subscriptions of one instance among which a wait is looked for. */
+    private static final int MAX_OF_INSTANCE = 10_000;
+
     private final InstanceMapper mapper;
+    private final ChannelRegistry channels;
     private final @Nullable Collection<String> instances;
     private final Waits.Filter filter;
     private final WaitGroups groups;
@@ -64,6 +69,7 @@ final class WaitQuery {
             @Nullable Collection<String> instances,
             Waits.Filter filter) {
         this.mapper = session.instances();
+        this.channels = channels;
         this.instances = instances;
         this.filter = filter;
         this.groups = new WaitGroups(session, channels, instances, now, filter);
@@ -150,7 +156,28 @@ final class WaitQuery {
         return cutoffs.isEmpty() ? List.of() : known(mapper.waits(cutoffs, instances, null, hasCases(), true, limit));
     }
 
-    private List<WaitRow> known(List<WaitRow> rows) {
+    /** Returns what a subscription of the query's instances waits for; null if there is no such subscription. */
+    @Nullable
+    Awaited awaited(String subscription) {
+        List<WaitRow> rows = newest(MAX_OF_INSTANCE).stream()
+                .filter(row -> row.id().equals(subscription))
+                .toList();
+        if (rows.isEmpty()) {
+            return null;
+        }
+        Expectation expected = groups.get(rows.get(0).group());
+        return new Awaited(
+                describe(rows, Map.of()).get(0),
+                expected.point().group().tenantId(),
+                keys().valuesOf(rows).getOrDefault(subscription, Map.of()),
+                expected.sources(channels.all()));
+    }
+
+    SubscriptionKeys keys() {
+        return new SubscriptionKeys(mapper, row -> groups.get(row.group()));
+    }
+
+    List<WaitRow> known(List<WaitRow> rows) {
         return rows.stream().filter(row -> groups.has(row.group())).toList();
     }
 
@@ -228,7 +255,7 @@ final class WaitQuery {
      */
     List<WaitingInstance> describe(List<WaitRow> found, Map<String, String> keysByHash) {
         List<WaitRow> rows = known(found);
-        SubscriptionKeys subscriptions = new SubscriptionKeys(mapper, row -> groups.get(row.group()));
+        SubscriptionKeys subscriptions = keys();
         Map<String, String> keys = subscriptions.of(rows);
         List<WaitingInstance> described = new ArrayList<>();
         for (WaitRow row : rows) {

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.ParkingPolicy;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
+import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -26,13 +27,17 @@ import org.jspecify.annotations.Nullable;
  * @param channel null when this node does not know it
  * @param blocking the older message that goes first
  * @param started definitions of which each message of this event starts an instance
+ * @param entry records that an operator entered this message
+ * @param enteredInstead records that an operator entered a message in place of this one
  */
 record Explanation(
         InboxMessage message,
         @Nullable RegisteredChannel channel,
         @Nullable InboxMessage blocking,
         List<String> started,
-        boolean paused) {
+        boolean paused,
+        @Nullable AuditEntry entry,
+        @Nullable AuditEntry enteredInstead) {
 
     /** How long a message may be due before the relay is suspected. Several sweeps fit into this time. */
     private static final Duration USUAL_DELAY = Duration.ofMinutes(1);
@@ -56,7 +61,17 @@ record Explanation(
                 blocker == null ? null : session.operators().message(blocker),
                 session.engine().startedBy(message),
                 session.actions().pauses().stream()
-                        .anyMatch(pause -> pause.channelId().equals(message.channel()))));
+                        .anyMatch(pause -> pause.channelId().equals(message.channel())),
+                MessageEntry.entryOf(session, message),
+                isSurplus(message) ? MessageEntry.enteredInPlaceOf(session, message) : null));
+    }
+
+    /** Returns whether a message has the outcome of one that is no longer needed. */
+    private static boolean isSurplus(InboxMessage message) {
+        Reason reason = Reason.named(message.reason());
+        return message.state() != MessageState.DONE
+                && message.state() != MessageState.OPEN
+                && (reason == Reason.NO_MATCH || reason == Reason.DUPLICATE_CONFLICT);
     }
 
     /** Returns the diagnosis together with the facts of the row, as full sentences. */
@@ -87,6 +102,28 @@ record Explanation(
     }
 
     Diagnosis diagnosis() {
+        Diagnosis state = ofState();
+        if (entry != null) {
+            return new Diagnosis(
+                    state.cause() + " " + quoted(entry.actor()) + " entered it at " + entry.at() + ".",
+                    state.nextStep(),
+                    state.blockedBy());
+        } else if (enteredInstead != null) {
+            return new Diagnosis(
+                    state.cause() + " " + quoted(enteredInstead.actor())
+                            + " entered a message with this event and key at " + enteredInstead.at() + " (row "
+                            + enteredInstead.row() + ").",
+                    (message.state() == MessageState.DISCARDED
+                                    ? ""
+                                    : "If that stood in for this one, compare the two and discard this one. ")
+                            + state.nextStep(),
+                    state.blockedBy(),
+                    enteredInstead.row());
+        }
+        return state;
+    }
+
+    private Diagnosis ofState() {
         if (paused && !message.state().isOutOfQueue()) {
             return because(
                     "Channel " + message.channel() + " is paused.",

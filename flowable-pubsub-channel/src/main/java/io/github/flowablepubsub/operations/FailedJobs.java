@@ -1,11 +1,12 @@
 package io.github.flowablepubsub.operations;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failed jobs of the processes and cases that use a Pub/Sub channel, grouped by process, activity and root cause. The
+ * The failed jobs of the processes and cases that use a Pub/Sub channel, grouped by process, activity and exception type. The
  * failed sends of processes are left out; see {@link Sends}.
  *
  * @param counts the counts of all such jobs
@@ -36,15 +37,22 @@ public record FailedJobs(Counts counts, List<Group> groups, int groupCount, bool
     }
 
     /**
-     * The jobs that have failed at one activity for the same root cause, over all versions of a process. Causes count as
-     * the same if they differ only in words with digits, such as order numbers.
+     * The jobs that have failed at one activity with the same type of root cause, over all versions of a process.
      *
      * @param id identifies the group on every node, for as long as it has jobs
      * @param process name of the process or case, or its key if it has none
      * @param tenant empty if the process has none
      * @param example the group's first job
+     * @param since the creation time of its oldest job; null if it is not known
      */
-    public record Group(String id, String process, String tenant, FailedJob example, Counts counts) {}
+    public record Group(
+            String id, String process, String tenant, FailedJob example, Counts counts, @Nullable Instant since) {
+
+        /** Creates a group whose age is not known. */
+        public Group(String id, String process, String tenant, FailedJob example, Counts counts) {
+            this(id, process, tenant, example, counts, null);
+        }
+    }
 
     /**
      * The jobs of one group.

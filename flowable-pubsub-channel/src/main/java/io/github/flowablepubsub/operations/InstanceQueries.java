@@ -1,9 +1,12 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,22 @@ public interface InstanceQueries {
     Waits waiting(Waits.Filter filter, @Nullable String after, int limit);
 
     List<WaitingInstance> similar(long row);
+
+    List<InboxMessage> similarMessages(String key);
+
+    /**
+     * What a wait needs.
+     *
+     * @param tenant the instance's tenant; empty if it has none
+     * @param values its correlation values by parameter; empty if they can't be recovered
+     * @param channels those that may bring its message, the likeliest first
+     */
+    record Awaited(
+            WaitingInstance waiting, String tenant, Map<String, String> values, List<RegisteredChannel> channels) {}
+
+    /** Finds a wait, within the caller's transaction; null if the instance has no such subscription. */
+    @Nullable
+    Awaited awaited(InboxSession session, String instance, String subscription);
 
     Sends sends(int limit);
 
@@ -38,9 +57,9 @@ public interface InstanceQueries {
 
     SuspendedInstances suspended(int limit);
 
-    /** Returns the warning for an edit that gives a message another correlation key; null if there is none. */
+    /** Returns the warning for an edit that gives a message another correlation key, or none; null if there is no warning. */
     @Nullable
-    String keyChangeWarning(String from, String to);
+    String keyChangeWarning(String from, @Nullable String to);
 
     Timeline search(String text);
 

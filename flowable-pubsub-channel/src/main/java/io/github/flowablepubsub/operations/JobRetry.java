@@ -22,6 +22,7 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.impl.cmd.MoveDeadLetterJobToExecutableJobCmd;
 import org.flowable.job.service.impl.cmd.MoveTimerToExecutableJobCmd;
+import org.flowable.job.service.impl.persistence.entity.ExternalWorkerJobEntity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +153,15 @@ final class JobRetry {
             int retries = Math.max(1, jobs.getAsyncExecutorNumberOfRetries());
             engine.getCommandExecutor().execute(new MoveDeadLetterJobToExecutableJobCmd(failed.job(), retries, jobs));
         } else if (failed.state() == FailedJob.State.FAILING) {
-            engine.getCommandExecutor().execute(new MoveTimerToExecutableJobCmd(failed.job(), jobs));
+            ExternalWorkerJobEntity external =
+                    jobs.getExternalWorkerJobEntityManager().findById(failed.job());
+            if (external == null) {
+                engine.getCommandExecutor().execute(new MoveTimerToExecutableJobCmd(failed.job(), jobs));
+            } else if (external.getLockOwner() == null) {
+                external.setLockExpirationTime(null); // workers acquire only jobs without a lock
+            } else {
+                return null;
+            }
         } else {
             return null;
         }

@@ -21,8 +21,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +29,7 @@ import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
 
-/** Previews how a channel reads content from an operator, and writes edited content with its keys. */
+/** Previews how a channel reads content from an operator, and writes edited or entered content with its keys. */
 @Internal
 public final class MessageEditor {
     /** Pub/Sub's message size limit, which also applies to edited messages. */
@@ -68,8 +66,8 @@ public final class MessageEditor {
     }
 
     /** Previews a message that was never published. */
-    EditPreview preview(RegisteredChannel channel, InboxContent content) {
-        Incoming message = content.incoming(PREVIEW_ID, null, OffsetDateTime.now(ZoneOffset.UTC));
+    EditPreview preview(InboxSession session, RegisteredChannel channel, InboxContent content) {
+        Incoming message = content.incoming(PREVIEW_ID, null, session.inbox().now());
         return preview(read(channel, message, content, null, "message"), this::whyParked);
     }
 
@@ -124,6 +122,40 @@ public final class MessageEditor {
         }
         return store.edit(session, row, edit.message(), KeyReader.keyPolicy(edit.channel()))
                 .rejection();
+    }
+
+    /**
+     * Stores a message that an operator has entered, if its preview shows a receiver and no problem. It is deduplicated
+     * like a message from Pub/Sub.
+     *
+     * @param refusal creates the exception for a message that is refused
+     */
+    void enter(
+            InboxSession session,
+            RegisteredChannel channel,
+            String messageId,
+            InboxContent content,
+            Function<String, RuntimeException> refusal) {
+        Checked checked =
+                read(channel, content.incoming(messageId, null, session.inbox().now()), content, null, "message");
+        if (!(checked instanceof Accepted entered)) {
+            throw refusal.apply(((Refused) checked).problem());
+        }
+        EditPreview preview = preview(entered, this::whyParked);
+        if (preview.problem() != null) {
+            throw refusal.apply(preview.problem());
+        } else if (preview.events().stream().allMatch(event -> event.receivers().isEmpty())) {
+            throw refusal.apply(
+                    "No instance waits for this message. Check its key; the real one may also have come meanwhile");
+        }
+        MessageStore.Deduplicated stored =
+                store.store(session, channel.id(), List.of(entered.message()), KeyReader.keyPolicy(channel));
+        if (stored.fresh().isEmpty()) {
+            throw refusal.apply(
+                    "It is a duplicate of message " + stored.duplicateIds().get(0));
+        } else if (!stored.fresh().get(0).messageId().equals(messageId)) {
+            throw refusal.apply("Another message was entered with this id at the same time");
+        }
     }
 
     private Checked check(InboxMessage row, InboxContent content) {

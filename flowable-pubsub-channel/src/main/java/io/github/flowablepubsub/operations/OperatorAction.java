@@ -24,6 +24,7 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
         PARK,
         DELIVER,
         EDIT,
+        ENTER,
         PAUSE,
         RESUME,
         RETRY_SEND,
@@ -34,8 +35,8 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
 
     OperatorAction {
         actor = Texts.storable(required("actor", actor), MAX_ACTOR);
-        boolean needsReason =
-                Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.PAUSE).contains(kind);
+        boolean needsReason = Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.ENTER, Kind.PAUSE)
+                .contains(kind);
         if (needsReason || (why != null && !why.isBlank())) {
             why = required("reason", why);
         } else {

@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.inbox.WaitingInstance;
@@ -65,6 +66,7 @@ public final class PubSubInboxService {
     private final ChannelRegistry channels;
     private final MessageRepair repair;
     private final MessageEditor editor;
+    private final MessageEntry entry;
     private final ChannelControl control;
     private final InstanceQueries instances;
     private final ModelCheck modelCheck;
@@ -75,6 +77,7 @@ public final class PubSubInboxService {
             ChannelRegistry channels,
             MessageRepair repair,
             MessageEditor editor,
+            MessageEntry entry,
             PausedChannels paused,
             InstanceQueries instances,
             ModelCheck modelCheck) {
@@ -82,6 +85,7 @@ public final class PubSubInboxService {
         this.channels = channels;
         this.repair = repair;
         this.editor = editor;
+        this.entry = entry;
         this.control = new ChannelControl(transactions, channels, paused);
         this.instances = instances;
         this.modelCheck = modelCheck;
@@ -196,6 +200,11 @@ public final class PubSubInboxService {
         return new InboxGroups(groups, capped.isEmpty());
     }
 
+    /** Returns the open and parked messages whose delivery has failed, grouped by activity and exception type. */
+    public FailedMessages failedMessages() {
+        return FailedMessageGroups.read(new MessageQueries(transactions));
+    }
+
     /**
      * Counts the messages received in each hour of the last day, by their current state. Only the newest
      * {@value InboxGroups#LIMIT} messages are counted.
@@ -272,8 +281,9 @@ public final class PubSubInboxService {
         return get(id).map(row -> {
             EditPreview preview = transactions.call(session -> editor.preview(row, InboxContent.of(body, attributes)));
             String from = row.correlationKey();
-            String to = preview.correlationKey();
-            return from == null || to == null ? preview : preview.withWarning(instances.keyChangeWarning(from, to));
+            return from == null || preview.problem() != null
+                    ? preview
+                    : preview.withWarning(instances.keyChangeWarning(from, preview.correlationKey()));
         });
     }
 
@@ -285,7 +295,7 @@ public final class PubSubInboxService {
      */
     public EditPreview preview(ChannelId channel, byte[] body, Map<String, String> attributes) {
         RegisteredChannel known = control.known(channel);
-        return transactions.call(session -> editor.preview(known, InboxContent.of(body, attributes)));
+        return transactions.call(session -> editor.preview(session, known, InboxContent.of(body, attributes)));
     }
 
     /**
@@ -300,6 +310,48 @@ public final class PubSubInboxService {
      */
     public RepairResult editAndRetry(Seen seen, byte[] body, Map<String, String> attributes, String actor, String why) {
         return repair.edit(seen, editor, InboxContent.of(body, attributes), actor, why);
+    }
+
+    /**
+     * Drafts the message that an instance waits for, with the key of its wait. Changes nothing. Check the draft with
+     * {@link #preview(ChannelId, byte[], Map)}, and store it with {@link #enter}.
+     *
+     * @param instance {@link WaitingInstance#instance()} of the wait
+     * @param subscription {@link WaitingInstance#subscription()} of the wait
+     * @param channel one of {@link MessageDraft#channels()}; null for the likeliest
+     * @param values the values of the event's fields by name, as text
+     * @return empty if the instance no longer waits there
+     * @throws IllegalArgumentException if the channel does not bring the message, the event has no such field, or the
+     *     value of a {@code json} field is not JSON
+     */
+    public Optional<MessageDraft> draft(
+            String instance, String subscription, @Nullable ChannelId channel, Map<String, String> values) {
+        return transactions
+                .call(session -> Optional.ofNullable(instances.awaited(session, instance, subscription)))
+                .map(awaited -> entry.draft(awaited, channel, values));
+    }
+
+    /**
+     * Stores a message in place of one that never came, without publishing it. It is deduplicated, ordered and delivered
+     * like a message from Pub/Sub, and is marked as {@link InboxMessage#entered()}. Returns when it is stored; the
+     * delivery follows asynchronously.
+     *
+     * @param id {@link MessageDraft#id()}, or up to 64 lower-case letters, digits and hyphens of your own. An id is
+     *     accepted once for as long as its row is kept, so a call can be repeated safely
+     * @return {@link RepairResult.Done} with the new row, which is {@code OPEN}, or {@code PARKED} if it contradicts a
+     *     message with the same deduplication key. {@link RepairResult.Refused} if the id is taken, the message is a
+     *     duplicate, no receiver matches it, or its preview has a problem. A result without a row has the id 0
+     * @throws IllegalArgumentException if this node does not know the channel, the id is invalid, or the actor or the
+     *     reason is blank
+     */
+    public RepairResult enter(
+            ChannelId channel, String id, byte[] body, Map<String, String> attributes, String actor, String why) {
+        return entry.enter(
+                control.known(channel),
+                inboundChannels(),
+                id,
+                InboxContent.of(body, attributes),
+                new OperatorAction(OperatorAction.Kind.ENTER, actor, why));
     }
 
     /**
@@ -466,6 +518,8 @@ public final class PubSubInboxService {
      * Returns up to five instances that wait for a message's event with another spelling of its correlation key: one
      * that differs in case, whitespace, separators, look-alike characters or two swapped letters, but never in a number.
      * The search is bounded: it finds a key with one typo among all instances, and one with more among the newest 500.
+     * Instances that wait with a {@link WaitingInstance#nullKey()}, and now have the message's key in their variables,
+     * are returned in place of any others.
      *
      * @param id id of the message's row
      * @return empty if there is no such row, its message has no key, several spellings fit, or the key has a running or
@@ -473,6 +527,17 @@ public final class PubSubInboxService {
      */
     public List<WaitingInstance> similar(long id) {
         return instances.similar(id);
+    }
+
+    /**
+     * Returns up to five waiting or parked messages whose key is another spelling of an order's key, as in
+     * {@link #similar}, and has no instance of its own. It finds a key with one typo among all messages, and one with
+     * more among the newest 500 that have no receiver.
+     *
+     * @param correlationKey the key as {@link WaitingInstance#correlationKey()} has it
+     */
+    public List<InboxMessage> similarMessages(String correlationKey) {
+        return correlationKey.isBlank() ? List.of() : instances.similarMessages(Keys.column(correlationKey));
     }
 
     /**

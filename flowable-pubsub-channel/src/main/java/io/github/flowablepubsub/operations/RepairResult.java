@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the supertypes keep older applications compiling
 public sealed interface RepairResult extends io.github.flowablepubsub.relay.RepairResult {
 
-    /** Returns the id of the message's row. */
+    /** Returns the id of the message's row; 0 for a message that was to be entered, and has no row. */
     @Override
     long id();
 

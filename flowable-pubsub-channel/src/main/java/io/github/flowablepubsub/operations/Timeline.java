@@ -90,6 +90,14 @@ public record Timeline(
     }
 
     /**
+     * Where a process instance has ended. Each element is given by its name, or by its id if it has none.
+     *
+     * @param endEvent the last end event that it reached; null if it reached none
+     * @param subProcess the event sub-process that interrupted it; null if none did
+     */
+    public record Ending(@Nullable String endEvent, @Nullable String subProcess) {}
+
+    /**
      * A process or case instance that belongs to a timeline.
      *
      * @param ended null while it runs
@@ -100,6 +108,7 @@ public record Timeline(
      * @param activityNames the model's names of the activities that the timeline's entries and waits refer to, by id
      * @param tenant empty if it has none
      * @param positions where its tokens are; empty for a case, and once it has ended
+     * @param ending null while it runs, for a case, and if the engine's history does not show where it ended
      */
     public record Instance(
             String id,
@@ -113,7 +122,38 @@ public record Timeline(
             Map<String, String> activityNames,
             Status status,
             String tenant,
-            List<Position> positions) {
+            List<Position> positions,
+            @Nullable Ending ending) {
+
+        /** Creates an instance whose ending is not known. */
+        public Instance(
+                String id,
+                String definition,
+                @Nullable String businessKey,
+                @Nullable Instant started,
+                @Nullable Instant ended,
+                String name,
+                @Nullable String correlationKey,
+                @Nullable String caller,
+                Map<String, String> activityNames,
+                Status status,
+                String tenant,
+                List<Position> positions) {
+            this(
+                    id,
+                    definition,
+                    businessKey,
+                    started,
+                    ended,
+                    name,
+                    correlationKey,
+                    caller,
+                    activityNames,
+                    status,
+                    tenant,
+                    positions,
+                    null);
+        }
 
         /** Creates a running or ended instance without a tenant and positions. */
         public Instance(
@@ -163,6 +203,9 @@ public record Timeline(
 
     /** A process or case instance ended. */
     public record Ended(Instant at, String instance) implements Entry {}
+
+    /** A process instance reached the user task or timer at which it now waits. */
+    public record Reached(Instant at, String instance, String activity) implements Entry {}
 
     /** A message was received. The state and reason are its current ones, not those at that time. */
     public record Received(

@@ -120,21 +120,24 @@ public final class MessageStore {
     }
 
     public Deduplicated store(ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
-        return transactions.call(session -> {
-            Deduplicated result = deduplicate(session, channel, messages, policy);
-            List<NewMessage> fresh = result.fresh();
-            if (!fresh.isEmpty()) {
-                createLanes(session, channel, fresh);
-                insert(session, fresh);
-            }
-            Set<String> parked = ids(fresh.stream()
-                    .filter(message -> message.state() == MessageState.PARKED)
-                    .toList());
-            if (!parked.isEmpty()) {
-                session.inbox().lockMessages(channel, parked).forEach(row -> session.parked(row.id(), true));
-            }
-            return result;
-        });
+        return transactions.call(session -> store(session, channel, messages, policy));
+    }
+
+    /** Stores the new messages of one channel and creates their lanes, within a running transaction. */
+    public Deduplicated store(InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
+        Deduplicated result = deduplicate(session, channel, messages, policy);
+        List<NewMessage> fresh = result.fresh();
+        if (!fresh.isEmpty()) {
+            createLanes(session, channel, fresh);
+            insert(session, fresh);
+        }
+        Set<String> parked = ids(fresh.stream()
+                .filter(message -> message.state() == MessageState.PARKED)
+                .toList());
+        if (!parked.isEmpty()) {
+            session.inbox().lockMessages(channel, parked).forEach(row -> session.parked(row.id(), true));
+        }
+        return result;
     }
 
     /** Inserts rows within a running transaction, and calls the application's hooks. */

@@ -62,8 +62,9 @@ public interface ProgressMapper {
      * An activity that has tokens.
      *
      * @param due when its next timer fires; null if it has none
+     * @param since when its first token arrived; null if the engine has not recorded that
      */
-    record PositionRow(String activity, @Nullable Instant due) {}
+    record PositionRow(String activity, @Nullable Instant due, @Nullable Instant since) {}
 
     List<PositionRow> positions(String instance);
 
@@ -135,6 +136,7 @@ public interface ProgressMapper {
             Boolean suspended,
             String instance,
             @Nullable String businessKey,
+            @Nullable Instant created,
             @Nullable Instant due,
             @Nullable String error,
             @Nullable String stackTraceId,

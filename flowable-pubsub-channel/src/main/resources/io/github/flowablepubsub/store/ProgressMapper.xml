@@ -28,7 +28,10 @@
     </select>
 
     <select id="positions" resultType="io.github.flowablepubsub.store.ProgressMapper$PositionRow" flushCache="true">
-        select e.ACT_ID_, min(coalesce(t.DUEDATE_, s.DUEDATE_)) DUE_ from ${prefix}ACT_RU_EXECUTION e
+        select e.ACT_ID_, min(coalesce(t.DUEDATE_, s.DUEDATE_)) DUE_, (
+            select min(case when a.END_TIME_ is null then a.START_TIME_ end) from ${prefix}ACT_RU_ACTINST a
+            where a.PROC_INST_ID_ = #{instance} and a.ACT_ID_ = e.ACT_ID_) SINCE_
+        from ${prefix}ACT_RU_EXECUTION e
         left join ${prefix}ACT_RU_TIMER_JOB t on t.EXECUTION_ID_ = e.ID_ and t.HANDLER_TYPE_ = 'trigger-timer'
         left join ${prefix}ACT_RU_SUSPENDED_JOB s on s.EXECUTION_ID_ = e.ID_ and s.HANDLER_TYPE_ = 'trigger-timer'
         where e.PROC_INST_ID_ = #{instance} and e.ACT_ID_ is not null and e.IS_MI_ROOT_ is not true and e.IS_EVENT_SCOPE_ is not true
@@ -69,6 +72,13 @@
         from ${prefix}${jobs} where <include refid="${owner}"/>
     </sql>
 
+    <!-- A failed job of an external worker stays in its table. A lock without an owner delays its next attempt. -->
+    <sql id="externalWorkerJobs">
+        select ID_, case when LOCK_OWNER_ is null then 'FAILING' else 'RETRYING' end, PROCESS_INSTANCE_ID_, SCOPE_ID_, HANDLER_TYPE_,
+            ELEMENT_ID_, ELEMENT_NAME_, CREATE_TIME_, LOCK_EXP_TIME_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_
+        from ${prefix}ACT_RU_EXTERNAL_JOB where <include refid="${owner}"/>
+    </sql>
+
     <!-- An exception without a message leaves only a stack trace. -->
     <sql id="hasFailed">and (EXCEPTION_MSG_ is not null or EXCEPTION_STACK_ID_ is not null)</sql>
 
@@ -79,6 +89,7 @@
                 <include refid="hasFailed"/>
             union all <include refid="jobTable"><property name="jobs" value="ACT_RU_JOB"/><property name="state" value="RETRYING"/></include>
                 <include refid="hasFailed"/>
+            union all <include refid="externalWorkerJobs"/> <include refid="hasFailed"/>
             union all <include refid="jobTable"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/><property name="state" value="SUSPENDED"/></include>
                 <include refid="hasFailed"/>) j
     </sql>
@@ -161,7 +172,7 @@
 
     <select id="failedJobsAt" resultType="io.github.flowablepubsub.store.ProgressMapper$PlacedJob" flushCache="true">
         select f.ID_, <include refid="jobPlace"/> PLACE_, STATE_, coalesce(SUSPENSION_STATE_, 1) = 2 SUSPENDED_,
-            INSTANCE_, BUSINESS_KEY_, DUEDATE_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_, b.REV_
+            INSTANCE_, BUSINESS_KEY_, CREATE_TIME_, DUEDATE_, EXCEPTION_MSG_, EXCEPTION_STACK_ID_, b.REV_
         from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = f.EXCEPTION_STACK_ID_
         where <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by STATE_, CREATE_TIME_, f.ID_ limit #{limit}

@@ -97,8 +97,10 @@ class ErasureTest {
         long row = storeWaiting(lab, typo, 3);
         var inbox = lab.node.pubsub.inbox();
         byte[] body = Models.completion(order, 3).getBytes(StandardCharsets.UTF_8);
-        Lab.eventually("edited", () -> inbox.editAndRetry(inbox.get(row).orElseThrow().seen(), body, Map.of(), "operator", "typo")
-                instanceof RepairResult.Done);
+        Lab.eventually(
+                "edited",
+                () -> inbox.editAndRetry(inbox.get(row).orElseThrow().seen(), body, Map.of(), "operator", "typo")
+                        instanceof RepairResult.Done);
         lab.inbox.messageInState(inbox.get(row).orElseThrow().messageId(), "WAITING");
     }
 

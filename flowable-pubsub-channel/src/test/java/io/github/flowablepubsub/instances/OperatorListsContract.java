@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -198,6 +199,13 @@ interface OperatorListsContract {
         assertThat(service().waiting(ofProcess("nulled"), null, 10).instances())
                 .extracting(WaitingInstance::instance, WaitingInstance::nullKey)
                 .containsExactlyInAnyOrder(tuple(without, true), tuple(with, false));
+
+        long row = waitingMessage("nulled", Models.completion("nulled-2", 1));
+        assertThat(service().similar(row)).isEmpty();
+        lab().node.engine.getRuntimeService().setVariable(without, "auftragId", "nulled-2");
+        assertThat(service().similar(row))
+                .extracting(WaitingInstance::instance, WaitingInstance::nullKey)
+                .containsExactly(tuple(without, true));
     }
 
     /** Parses with the engine's Jackson generation, which differs between the Flowable lines. */
@@ -252,6 +260,15 @@ interface OperatorListsContract {
         lab().node.engine.getRuntimeService().deleteProcessInstance(start("near-early", "Ab-42"), "cancelled");
         assertThat(suggestedFor("Ab-42")).as("its own order has ended").isEmpty();
         assertThat(service().similar(-1)).isEmpty();
+
+        assertThat(service().similarMessages("SO-7777"))
+                .extracting(InboxMessage::correlationKey)
+                .containsExactlyInAnyOrder("so-7777", "S07777");
+        assertThat(service().similarMessages("XY-9182")).hasSize(2);
+        assertThat(service().similarMessages("SO-1015")).as("other numbers").isEmpty();
+        assertThat(service().similarMessages("ab-42"))
+                .as("they have their own orders")
+                .isEmpty();
     }
 
     private List<String> suggestedFor(String key) {

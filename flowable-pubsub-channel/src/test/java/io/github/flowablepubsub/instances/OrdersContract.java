@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.EnterContract;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.operations.Sends;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Waiting instances, search, sends, edits, pauses and the audit trail, on each database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OrdersContract implements OperatorListsContract {
+abstract class OrdersContract implements OperatorListsContract, EnterContract {
     private final List<InboxEvent> events = new CopyOnWriteArrayList<>();
     private Lab lab;
     private PubSubInboxService inbox;
@@ -269,6 +270,7 @@ abstract class OrdersContract implements OperatorListsContract {
         assertThat(warning(early, "m-1125")).isNull();
         assertThat(warning(publish("moved", "m-1026", "WAITING"), "m-1025")).contains("one may still start");
         assertThat(warning(publish("moved", "m-1O25", "WAITING"), "m-1025")).isNull();
+        assertThat(warning(early, "")).contains("removes the key m-1125");
         inbox.editAndRetry(early.seen(), body("m-1025"), Map.of(), "erika", "typo");
 
         assertThat(actions("m-1025")).containsExactly("EDIT erika typo");

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.operations.FailedMessages;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
@@ -48,7 +51,7 @@ abstract class TimelineContract {
     private final Set<String> unbillable = ConcurrentHashMap.newKeySet();
 
     /** The root cause with which the bean {@code billing} fails for an order. */
-    private final Map<String, String> declined = new ConcurrentHashMap<>();
+    private final Map<String, RuntimeException> declined = new ConcurrentHashMap<>();
 
     Lab lab;
     PubSubInboxService inbox;
@@ -68,7 +71,7 @@ abstract class TimelineContract {
             }
             String order = execution.getVariable("auftragId", String.class);
             if (order != null && declined.containsKey(order)) {
-                throw new IllegalStateException("Wrapper", new IllegalArgumentException(declined.get(order)));
+                throw new IllegalStateException("Wrapper", declined.get(order));
             }
         };
         lab = Lab.start(kind().createHostile(), Map.of("billing", billing));
@@ -331,7 +334,7 @@ abstract class TimelineContract {
     }
 
     @Test
-    void failedJobsOfProcessesThatUseAChannelAreGroupedByRootCause_andRetriedTogether() {
+    void failedJobsOfProcessesThatUseAChannelAreGroupedByExceptionType_andRetriedTogether() {
         String charge =
                 """
                 <serviceTask id="charge" name="Charge it" flowable:async="true" flowable:delegateExpression="${billing}">
@@ -342,8 +345,9 @@ abstract class TimelineContract {
         lab.node.deployProcess(Models.chain("unrelated", charge));
         lab.node.deployProcess(Models.chain("part", charge));
         lab.node.deployProcess(Models.chain("whole", call("part", "part"), Models.catchEvent("wait")));
-        List.of("j-1", "j-2", "j-3", "j-5", "j-6").forEach(order -> declined.put(order, "No card for " + order));
-        declined.put("j-4", "The bank is closed");
+        Map.of("j-1", "ann", "j-2", "bob", "j-3", "cem", "j-5", "dia", "j-6", "eva")
+                .forEach((order, name) -> declined.put(order, new IllegalArgumentException("No card for " + name)));
+        declined.put("j-4", new UnsupportedOperationException("The bank is closed"));
         List<String> orders = Stream.of("j-1", "j-2", "j-3", "j-4")
                 .map(order -> lab.startOrder("charged", order))
                 .toList();
@@ -354,7 +358,7 @@ abstract class TimelineContract {
         List<FailedJobs.Group> groups = inbox.failedJobs(10).groups();
         assertThat(groups)
                 .map(group -> group.process() + " " + group.counts().deadLettered() + " "
-                        + group.example().cause().replaceAll("j-\\d", "j"))
+                        + group.example().cause().replaceAll("for \\w+", "for j"))
                 .containsExactlyInAnyOrder(
                         "charged 3 No card for j", "charged 1 The bank is closed", "part 1 No card for j");
         runtime.suspendProcessInstanceById(orders.get(2));
@@ -365,7 +369,7 @@ abstract class TimelineContract {
                 .contains(new SuspendedInstances.Instance(orders.get(2), "charged", "j-3"));
 
         declined.remove("j-1");
-        declined.put("j-2", "The bank is closed");
+        declined.put("j-2", declined.get("j-4"));
         FailedJobs.Retried first =
                 inbox.retryJobs(List.of("gone", members.retryable().get(0)), null, "erika", "fixed");
         assertThat(List.of(first.done(), first.others())).containsExactly(1, 1);
@@ -390,6 +394,40 @@ abstract class TimelineContract {
     }
 
     @Test
+    void aFailingExternalWorkerJobIsListed_andARetryOffersItToTheWorkers() {
+        lab.node.deployProcess(Models.chain(
+                "external",
+                "<serviceTask id=\"assess\" flowable:type='external-worker' flowable:topic='assess'/>",
+                Models.catchEvent("wait")));
+        String instance = lab.startOrder("external", "x-1");
+        ManagementService jobs = lab.node.engine.getManagementService();
+        var acquisition = jobs.createExternalWorkerJobAcquireBuilder().topic("assess", Duration.ofHours(1));
+        String job = acquisition.acquireAndLock(1, "worker").get(0).getId();
+        assertThat(inbox.search(instance).failedJobs()).isEmpty();
+        jobs.createExternalWorkerJobFailureBuilder(job, "worker")
+                .errorMessage("The assessor is unavailable")
+                .errorDetails("status: 503")
+                .retryTimeout(Duration.ofHours(1))
+                .fail();
+
+        assertThat(inbox.search(instance).failedJobs()).singleElement().satisfies(failed -> {
+            assertThat(failed)
+                    .extracting(FailedJob::state, FailedJob::cause, FailedJob::exception)
+                    .containsExactly(FailedJob.State.FAILING, "The assessor is unavailable", null);
+            assertThat(failed.nextAttempt()).isAfter(Instant.now());
+            assertThat(inbox.failedJobs(10).groups())
+                    .anyMatch(group -> group.example().equals(failed));
+        });
+        assertThat(acquisition.acquireAndLock(1, "worker")).isEmpty();
+        assertThat(inbox.retryJob(instance, job, "erika", null)).isTrue();
+        assertThat(acquisition.acquireAndLock(1, "worker")).hasSize(1);
+        assertThat(inbox.retryJob(instance, job, "erika", null))
+                .as("a worker has it")
+                .isFalse();
+        runtime.deleteProcessInstance(instance, null);
+    }
+
+    @Test
     void anInstanceHasItsTrueStatusAndPositions() {
         lab.node.deployProcess(
                 Models.chain(
@@ -399,6 +437,9 @@ abstract class TimelineContract {
         String id = lab.startOrder("status", "st-1");
         assertThat(instance(id).positions())
                 .containsExactly(new Timeline.Position("approve", null, Timeline.Position.Kind.USER_TASK, null));
+        assertThat(entries(id, Timeline.Reached.class))
+                .extracting(Timeline.Reached::activity)
+                .containsExactly("approve");
         var tasks = lab.node.engine.getTaskService();
         tasks.complete(
                 tasks.createTaskQuery().processInstanceId(id).singleResult().getId());
@@ -420,6 +461,57 @@ abstract class TimelineContract {
         lab.node.deployProcess(Models.chain("status")
                 .replace("<endEvent id=\"end\"/>", "<endEvent id='end'><terminateEventDefinition/></endEvent>"));
         assertThat(instance(lab.startOrder("status", "st-3")).status()).isEqualTo(Timeline.Status.TERMINATED);
+    }
+
+    @Test
+    void anEndedInstanceNamesItsEndEvent_andTheSubProcessThatInterruptedIt() {
+        lab.node.deployProcess(Models.process(
+                "revocable",
+                Models.userTask("warten"),
+                "<subProcess id='revocation' name='Revocation' triggeredByEvent='true'><startEvent id='s' isInterrupting='true'>"
+                        + Models.eventOf("auftragAbgeschlossen") + "</startEvent><endEvent id='e' name='Revoked'/>"
+                        + Models.flow("s", "e") + "</subProcess>"));
+        String revoked = lab.startOrder("revocable", "end-1");
+        String completed = lab.startOrder("revocable", "end-2");
+        assertThat(instance(revoked).ending()).isNull();
+
+        lab.inbox.messageInState(lab.publish("completions", Models.completion("end-1", 1)), "DONE");
+        var tasks = lab.node.engine.getTaskService();
+        while (lab.tasks(completed) > 0) {
+            tasks.complete(tasks.createTaskQuery()
+                    .processInstanceId(completed)
+                    .singleResult()
+                    .getId());
+        }
+
+        assertThat(instance(revoked).ending()).isEqualTo(new Timeline.Ending("Revoked", "Revocation"));
+        assertThat(instance(completed).ending()).isEqualTo(new Timeline.Ending("end", null));
+    }
+
+    @Test
+    void failedMessagesAreGroupedByActivityAndExceptionType() {
+        lab.node.deployProcess(Models.chain("paid", Models.catchEvent("wait"), Models.service("book", "billing")));
+        Map<String, RuntimeException> causes = Map.of(
+                "fm-1", new IllegalArgumentException("No card for ann; ask her"),
+                "fm-2", new IllegalArgumentException("No card for bob"),
+                "fm-3", new UnsupportedOperationException("The bank is closed"));
+        declined.putAll(causes);
+        for (String order : causes.keySet()) {
+            lab.startOrder("paid", order);
+            lab.publish("completions", Models.completion(order, 1));
+        }
+
+        soon().untilAsserted(() -> assertThat(inbox.failedMessages().groups())
+                .extracting(
+                        group -> group.ids().size(), FailedMessages.Group::activity, FailedMessages.Group::exception)
+                .containsExactly(
+                        tuple(2, "book", "java.lang.IllegalArgumentException"),
+                        tuple(1, "book", "java.lang.UnsupportedOperationException")));
+        assertThat(inbox.failedMessages().groups().get(0).examples())
+                .map(message -> FailureText.parse(ErrorText.parse(message.reason(), message.error())))
+                .extracting(FailureText::message)
+                .containsExactlyInAnyOrder("No card for ann; ask her", "No card for bob");
+        declined.keySet().removeAll(causes.keySet());
     }
 
     private Timeline.Instance instance(String id) {

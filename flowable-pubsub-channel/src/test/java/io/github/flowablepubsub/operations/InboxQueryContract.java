@@ -58,6 +58,13 @@ public interface InboxQueryContract {
         long mended = stored(channel, "q", "STATE_ = 'PARKED', REASON_ = 'von Hand', LAST_ERROR_ = '50 of its lost'");
         InboxFilter all = InboxFilter.UNFINISHED.withChannel(channel.key());
         assertThat(find(all)).containsExactly(open, old, mended);
+        bench().inbox.sql("update FLW_PUBSUB_INBOX set CORRELATION_KEY_ = null where ID_ = " + mended);
+        for (boolean withoutKey : List.of(false, true)) {
+            InboxFilter recent = new InboxFilter(
+                    all.states(), null, null, null, null, null, null, null, null, Duration.ofDays(2), withoutKey);
+            assertThat(find(recent.withChannel(channel.key())))
+                    .isEqualTo(withoutKey ? List.of(mended) : List.of(open, mended));
+        }
         assertThat(find(filter(channel, "", null, null, null, null))).containsExactly(open, old, mended);
         assertThat(find(filter(channel, "anderer", null, null, null, null))).isEmpty();
         assertThat(find(all.withStates(List.of(MessageState.DONE, MessageState.OPEN))))

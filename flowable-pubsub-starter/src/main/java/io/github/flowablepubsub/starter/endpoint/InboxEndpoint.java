@@ -89,12 +89,24 @@ public class InboxEndpoint {
             @Nullable String correlationKey,
             @Nullable String messageId,
             @Nullable Duration olderThan,
+            @Nullable Duration newerThan,
+            @Nullable Boolean withoutKey,
             @Nullable String errorText,
             @Nullable Long after,
             @Nullable Integer limit,
             @Nullable Boolean newest) {
         InboxFilter filter = parameters.filter(
-                state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
+                state,
+                channel,
+                channelTenant,
+                reason,
+                event,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
         int most = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
         InboxPage page = Boolean.TRUE.equals(newest)
                 ? service.findNewest(filter, Objects.requireNonNullElse(after, Long.MAX_VALUE), most)
@@ -116,6 +128,10 @@ public class InboxEndpoint {
                 messageId,
                 "olderThan",
                 olderThan,
+                "newerThan",
+                newerThan,
+                "withoutKey",
+                withoutKey,
                 "errorText",
                 errorText,
                 "limit",
@@ -153,7 +169,7 @@ public class InboxEndpoint {
      * Returns a timeline, counts or ids of messages, waiting or suspended instances, a diagram, failed jobs, unsent
      * events or the audit trail. The parameters from {@code state} on are the filters of messages and of waiting instances.
      *
-     * @param q the search text, or the id of the row, instance or group of jobs
+     * @param q the search text, a correlation key, or the id of the row, instance or group of jobs
      * @param before {@code next} of the audit trail's previous page
      * @param after {@code next} of the previous page of waiting instances
      * @param operation limits the audit trail to one bulk operation
@@ -176,17 +192,31 @@ public class InboxEndpoint {
             @Nullable String correlationKey,
             @Nullable String messageId,
             @Nullable Duration olderThan,
+            @Nullable Duration newerThan,
+            @Nullable Boolean withoutKey,
             @Nullable String errorText,
             @Nullable String process,
             @Nullable String activity) {
         int most = Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
         InboxFilter filter = parameters.filter(
-                state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
+                state,
+                channel,
+                channelTenant,
+                reason,
+                event,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
         var waitFilter = new Waits.Filter(process, activity, event, olderThan, view.equals("overdue"));
         String route = resource + "/" + view;
         return Responses.ok(
                 switch (route) {
                     case "orders/search" -> orders.shown(service.search(given(q)));
+                    case "orders/similar" -> views.list(service.similarMessages(given(q)));
+                    case "messages/failed" -> views.failed(service.failedMessages());
                     case "messages/timeline" -> orders.shown(service.timeline(InboxParameters.id(given(q))));
                     case "messages/counts" -> new InboxViews.Counts(service.count(filter), InboxGroups.LIMIT);
                     case "messages/selection" -> service.select(filter, Boolean.TRUE.equals(newest));
@@ -205,6 +235,8 @@ public class InboxEndpoint {
                                 route,
                                 List.of(
                                         "orders/search",
+                                        "orders/similar",
+                                        "messages/failed",
                                         "messages/timeline",
                                         "messages/counts",
                                         "messages/selection",
@@ -231,13 +263,16 @@ public class InboxEndpoint {
     }
 
     /**
-     * Previews or edits a message, pauses or resumes a channel, or retries a send or jobs.
+     * Drafts, previews, enters or edits a message, pauses or resumes a channel, or retries a send or jobs.
      *
-     * @param key the id of the row, the key of the channel, or the id of the job; {@code selected} for the jobs in
-     *     {@code ids}
+     * @param key the id of the row, the key of the channel, or the id of the job or of the wait's subscription;
+     *     {@code selected} for the jobs in {@code ids}
      * @param attributes a JSON object, as a string
      * @param nextAttempt of the message as it was seen; every retry and edit changes it
-     * @param instance id of the instance to which the job belongs
+     * @param instance id of the instance to which the job or the wait belongs
+     * @param channel the channel for which a message is drafted; by default the likeliest
+     * @param fields the values of a draft's fields: a JSON object of texts, as a string
+     * @param id of the message to enter, from its draft
      * @param ids job ids, separated by commas
      * @param operation of the previous response, to continue its line of the audit trail with further ids
      */
@@ -256,6 +291,9 @@ public class InboxEndpoint {
             @Nullable String attributes,
             @Nullable String nextAttempt,
             @Nullable String instance,
+            @Nullable String channel,
+            @Nullable String fields,
+            @Nullable String id,
             @Nullable String ids,
             @Nullable Long operation) {
         if (!resource.equals("sends") && !access.hasWriteRole(login)) {
@@ -267,12 +305,20 @@ public class InboxEndpoint {
         return switch (route) {
             case "messages/*/preview" -> messages.preview(InboxParameters.id(key), edit);
             case "messages/*/edit" -> {
-                long id = InboxParameters.id(key);
-                yield service.get(id)
-                        .map(row -> messages.edit(
-                                InboxParameters.seen(row, null, null, nextAttempt), edit, who, given(why)))
-                        .orElse(InboxViews.missing(id));
+                long row = InboxParameters.id(key);
+                yield service.get(row)
+                        .map(message -> messages.edit(
+                                InboxParameters.seen(message, null, null, nextAttempt), edit, who, given(why)))
+                        .orElse(InboxViews.missing(row));
             }
+            case "waits/*/draft" ->
+                messages.draft(
+                        given(instance),
+                        key,
+                        channel == null ? null : new ChannelId(channel, given(channelTenant)),
+                        fields);
+            case "channels/*/enter" ->
+                messages.enter(new ChannelId(key, given(channelTenant)), given(id), edit, who, given(why));
             case "channels/*/preview" -> messages.preview(new ChannelId(key, given(channelTenant)), edit);
             case "channels/*/pause" -> channels.pause(new ChannelId(key, given(channelTenant)), scope, who, given(why));
             case "channels/*/resume" -> channels.resume(new ChannelId(key, given(channelTenant)), who, why);
@@ -288,6 +334,8 @@ public class InboxEndpoint {
                                 "messages/*/preview",
                                 "messages/*/edit",
                                 "channels/*/preview",
+                                "waits/*/draft",
+                                "channels/*/enter",
                                 "channels/*/pause",
                                 "channels/*/resume",
                                 "sends/*/retry",
@@ -320,6 +368,8 @@ public class InboxEndpoint {
             @Nullable String correlationKey,
             @Nullable String messageId,
             @Nullable Duration olderThan,
+            @Nullable Duration newerThan,
+            @Nullable Boolean withoutKey,
             @Nullable String errorText,
             @Nullable Long after,
             @Nullable Long before,
@@ -329,7 +379,17 @@ public class InboxEndpoint {
             @Nullable String why,
             @Nullable String actor) {
         InboxFilter filter = parameters.filter(
-                state, channel, channelTenant, reason, event, correlationKey, messageId, olderThan, errorText);
+                state,
+                channel,
+                channelTenant,
+                reason,
+                event,
+                correlationKey,
+                messageId,
+                olderThan,
+                errorText,
+                newerThan,
+                withoutKey);
         return Responses.fields(InboxViews.bulk(bulk.apply(
                 action,
                 filter,

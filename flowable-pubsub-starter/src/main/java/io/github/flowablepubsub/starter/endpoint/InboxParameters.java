@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter.endpoint;
 
 import com.google.common.primitives.Longs;
+import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -13,6 +14,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,9 @@ record InboxParameters(boolean showPayload) {
             @Nullable String correlationKey,
             @Nullable String messageId,
             @Nullable Duration olderThan,
-            @Nullable String errorText) {
+            @Nullable String errorText,
+            @Nullable Duration newerThan,
+            @Nullable Boolean withoutKey) {
         if (errorText != null && !showPayload) {
             throw new IllegalArgumentException(
                     "errorText looks into errors that may quote bodies, which are not shown here:"
@@ -58,9 +62,8 @@ record InboxParameters(boolean showPayload) {
                 throw new IllegalArgumentException("A parameter has a NUL character, which no message has");
             }
         }
-        if (olderThan != null && olderThan.compareTo(MAX_AGE) > 0) {
-            throw new IllegalArgumentException("olderThan is " + olderThan + ", allowed: up to " + MAX_AGE);
-        }
+        checkAge("olderThan", olderThan);
+        checkAge("newerThan", newerThan);
         List<MessageState> states = state == null
                 ? InboxFilter.UNFINISHED.states()
                 : Arrays.stream(state.split(",", -1))
@@ -75,7 +78,25 @@ record InboxParameters(boolean showPayload) {
                 correlationKey,
                 messageId,
                 olderThan,
-                errorText);
+                errorText,
+                newerThan,
+                Boolean.TRUE.equals(withoutKey));
+    }
+
+    private static void checkAge(String name, @Nullable Duration age) {
+        if (age != null && age.compareTo(MAX_AGE) > 0) {
+            throw new IllegalArgumentException(name + " is " + age + ", allowed: up to " + MAX_AGE);
+        }
+    }
+
+    /** Parses a JSON object whose values are strings. */
+    static Map<String, String> texts(String name, String json) {
+        try {
+            return Map.copyOf(new InboxContent(null, null, json).attributeMap());
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "The " + name + " must be a JSON object with string values, such as {\"type\": \"order\"}", e);
+        }
     }
 
     static long id(String text) {

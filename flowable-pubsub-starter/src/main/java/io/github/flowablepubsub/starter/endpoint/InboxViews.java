@@ -1,11 +1,14 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.operations.FailedMessages;
 import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.InboxPage;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -49,7 +52,25 @@ record InboxViews(boolean showPayload) {
             @Nullable OffsetDateTime finishedAt,
             @Nullable String by,
             @Nullable String job,
-            @Nullable String error) {}
+            @Nullable String error,
+            @Nullable String cause,
+            @Nullable String exception,
+            boolean entered) {}
+
+    record Messages(List<Message> messages) {}
+
+    record Failures(List<Failure> groups, boolean complete) {}
+
+    record Failure(
+            String channel,
+            @Nullable String channelTenant,
+            MessageState state,
+            Reason reason,
+            @Nullable String activity,
+            @Nullable String exception,
+            OffsetDateTime since,
+            List<Long> ids,
+            List<Message> examples) {}
 
     record Groups(List<Group> groups, boolean complete) {}
 
@@ -110,6 +131,9 @@ record InboxViews(boolean showPayload) {
         if (!showPayload && error != null) {
             error = Reason.reported(row.id(), row.reason(), error);
         }
+        ErrorText text = ErrorText.parse(row.reason(), row.error());
+        Reason reason = Reason.named(row.reason());
+        FailureText failure = reason != null && reason.isFailure() ? FailureText.parse(text) : null;
         return new Message(
                 row.id(),
                 row.channelKey(),
@@ -134,7 +158,39 @@ record InboxViews(boolean showPayload) {
                 row.finishedAt(),
                 row.finishedBy(),
                 row.jobId(),
-                error);
+                error,
+                text(cause(text, failure)),
+                failure == null ? null : failure.exception(),
+                row.entered());
+    }
+
+    /** Returns what may be shown of an error in one line. Of a failure, that is the root cause's message. */
+    private String cause(ErrorText error, @Nullable FailureText failure) {
+        if (failure != null) {
+            return showPayload ? failure.message() : "";
+        }
+        return showPayload ? error.whole() : error.summary();
+    }
+
+    Messages list(List<InboxMessage> messages) {
+        return new Messages(messages.stream().map(this::message).toList());
+    }
+
+    Failures failed(FailedMessages failed) {
+        return new Failures(failed.groups().stream().map(this::failure).toList(), failed.complete());
+    }
+
+    private Failure failure(FailedMessages.Group group) {
+        return new Failure(
+                group.channel().key(),
+                text(group.channel().tenantId()),
+                group.state(),
+                group.reason(),
+                group.activity(),
+                group.exception(),
+                group.since(),
+                group.ids(),
+                list(group.examples()).messages());
     }
 
     static Groups groups(InboxGroups groups) {

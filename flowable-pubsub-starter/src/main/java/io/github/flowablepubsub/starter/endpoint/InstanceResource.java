@@ -47,7 +47,12 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 jobs.counts(),
                 jobs.groups().stream()
                         .map(group -> new FailedJobs.Group(
-                                group.id(), group.process(), group.tenant(), shown(group.example()), group.counts()))
+                                group.id(),
+                                group.process(),
+                                group.tenant(),
+                                shown(group.example()),
+                                group.counts(),
+                                group.since()))
                         .toList(),
                 jobs.groupCount(),
                 jobs.complete());

@@ -23,8 +23,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Serves the endpoint's routes for single messages: their details, suggestions and edits. */
+/** Serves the endpoint's routes for single messages: their details, suggestions, edits and entries. */
 record MessageResource(PubSubInboxService service, InboxViews views) {
+
+    private static final InboxContent EMPTY = InboxContent.of(new byte[0], Map.of());
 
     record Details(
             List<String> explanation,
@@ -89,14 +91,7 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         }
 
         Map<String, String> attributeMap(InboxContent current) {
-            try {
-                return Map.copyOf(
-                        new InboxContent(null, null, Objects.requireNonNullElse(attributes, current.attributes()))
-                                .attributeMap());
-            } catch (RuntimeException e) {
-                throw new IllegalArgumentException(
-                        "The attributes must be a JSON object with string values, such as {\"type\": \"order\"}", e);
-            }
+            return InboxParameters.texts("attributes", Objects.requireNonNullElse(attributes, current.attributes()));
         }
     }
 
@@ -152,9 +147,26 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
     }
 
     WebEndpointResponse<Object> preview(ChannelId channel, Edit message) {
-        InboxContent empty = InboxContent.of(new byte[0], Map.of());
         return withPayloads(
-                () -> Responses.ok(service.preview(channel, message.body(empty), message.attributeMap(empty))));
+                () -> Responses.ok(service.preview(channel, message.body(EMPTY), message.attributeMap(EMPTY))));
+    }
+
+    WebEndpointResponse<Object> draft(
+            String instance, String subscription, @Nullable ChannelId channel, @Nullable String fields) {
+        if (instance.isBlank()) {
+            throw new IllegalArgumentException(
+                    "The instance is missing: give the id of the instance that has this wait");
+        }
+        Map<String, String> values = fields == null ? Map.of() : InboxParameters.texts("fields", fields);
+        return withPayloads(() -> service.draft(instance, subscription, channel, values)
+                .map(Responses::ok)
+                .orElse(Responses.problem(
+                        WebEndpointResponse.STATUS_NOT_FOUND, "The instance no longer waits for this message")));
+    }
+
+    WebEndpointResponse<Object> enter(ChannelId channel, String id, Edit message, String actor, String why) {
+        return withPayloads(() -> InboxViews.result(
+                service.enter(channel, id, message.body(EMPTY), message.attributeMap(EMPTY), actor, why)));
     }
 
     WebEndpointResponse<Object> edit(Seen seen, Edit edit, String actor, String why) {
@@ -173,7 +185,7 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         if (!views.showPayload()) {
             return Responses.problem(
                     Responses.FORBIDDEN,
-                    "An edit or preview reveals the body, so it needs flowable.pubsub.admin.show-payload=true");
+                    "Entering, editing and previewing reveal the body, so they need flowable.pubsub.admin.show-payload=true");
         }
         return action.get();
     }

@@ -1,0 +1,40 @@
+package io.github.flowablepubsub.inbox;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.Internal;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The root cause of a failed delivery, read back from its row's error.
+ *
+ * @param activity id of the activity that failed; null if the error names none
+ * @param exception class name of the innermost exception
+ * @param message its message, which may quote the body; empty if no exception has one
+ */
+@Internal
+public record FailureText(@Nullable String activity, String exception, String message) {
+
+    private static final String CAUSED_BY = ", caused by ";
+    private static final String CLASS = "[\\w$]++(?:\\.[\\w$]++)++";
+    private static final String SQL_STATE = "(?: \\[\\w*+\\])?";
+
+    /** Matches the end of a summary: the exceptions, outermost first, and the activity. */
+    private static final Pattern CHAIN = Pattern.compile("(?<=^|: )((?:" + CLASS + SQL_STATE + CAUSED_BY + ")*+)("
+            + CLASS + ")" + SQL_STATE + "(?: at activity (\\S++))?$");
+
+    /** Returns null if the error names no exception. */
+    public static @Nullable FailureText parse(ErrorText error) {
+        Matcher chain = CHAIN.matcher(error.summary());
+        if (!chain.find()) {
+            return null;
+        }
+        // The details have the message of each exception. Only the last may keep semicolons of its own.
+        int exceptions = Iterables.size(Splitter.on(CAUSED_BY).split(chain.group(1)));
+        List<String> messages = Splitter.on("; ").limit(exceptions).splitToList(error.details());
+        return new FailureText(chain.group(3), chain.group(2), Iterables.getLast(messages));
+    }
+}

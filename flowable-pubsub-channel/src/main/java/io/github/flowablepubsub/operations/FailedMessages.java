@@ -1,0 +1,41 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import java.time.OffsetDateTime;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages whose delivery has failed, whether they are still retried or parked, grouped by activity and exception
+ * type.
+ *
+ * @param groups the groups, largest first
+ * @param complete false if more than {@value #MAX_GROUPED} messages have one reason, so that only the oldest are grouped
+ */
+public record FailedMessages(List<Group> groups, boolean complete) {
+
+    /** The most messages that are grouped for each reason. */
+    public static final int MAX_GROUPED = 5000;
+
+    /**
+     * The messages of one channel and state that have failed at one activity with the same type of root cause.
+     *
+     * @param activity id of the activity; null if it is not known
+     * @param exception class name of the root cause; null if it is not known
+     * @param since when the first of them began to fail
+     * @param ids the row ids of all of them, oldest first, for {@link PubSubInboxService#retrySelected}
+     * @param examples the first ten of them
+     */
+    public record Group(
+            ChannelId channel,
+            MessageState state,
+            Reason reason,
+            @Nullable String activity,
+            @Nullable String exception,
+            OffsetDateTime since,
+            List<Long> ids,
+            List<InboxMessage> examples) {}
+}

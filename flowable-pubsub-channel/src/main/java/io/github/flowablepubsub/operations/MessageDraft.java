@@ -1,0 +1,40 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message that an instance waits for, as an operator may {@linkplain PubSubInboxService#enter enter} it.
+ *
+ * @param id the id to enter it with. It stays the same until an entered message for this wait is finished, so that two
+ *     operators can't both enter it
+ * @param channel the channel for which the body is made
+ * @param channels all channels that may bring the message
+ * @param event the event key
+ * @param fields the event's fields, in the order of its definition; empty if no body can be made from them
+ * @param body the body with the values of the fields; empty if it can't be made
+ * @param problem why no body can be made from fields, so that the operator must write it; null if one was made
+ * @param ifRealMessageComes explains what the channel does with the publisher's message, should it still come
+ */
+public record MessageDraft(
+        String id,
+        ChannelId channel,
+        List<ChannelId> channels,
+        String event,
+        List<Field> fields,
+        String body,
+        Map<String, String> attributes,
+        @Nullable String problem,
+        String ifRealMessageComes) {
+
+    /**
+     * A field of the event.
+     *
+     * @param type its type in the event definition
+     * @param key whether it is a correlation parameter
+     * @param value its value as text; null if the message leaves it out
+     */
+    public record Field(String name, String type, boolean key, @Nullable String value) {}
+}

@@ -1,0 +1,180 @@
+package io.github.flowablepubsub.operations;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.KeySource;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.reading.JsonMessageWriter;
+import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.Texts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/** Drafts the message that a wait needs, from its event's fields and its channel's file. */
+record MessageDrafts(EventDefinitions definitions) {
+
+    /**
+     * Drafts a message.
+     *
+     * @param chosen null for the likeliest channel
+     * @param values by field name; they replace those of the wait's key
+     */
+    MessageDraft draft(String id, Awaited awaited, @Nullable ChannelId chosen, Map<String, String> values) {
+        List<RegisteredChannel> channels = withoutDeadLetterChannels(awaited.channels());
+        List<ChannelId> ids = channels.stream().map(RegisteredChannel::id).toList();
+        if (chosen != null && !ids.contains(chosen)) {
+            throw new IllegalArgumentException("Channel " + chosen + " does not bring this message, allowed: " + ids);
+        }
+        RegisteredChannel channel = channels.get(chosen == null ? 0 : ids.indexOf(chosen));
+        ChannelConfig config = channel.config();
+        String event = config.correlation() == null
+                ? awaited.waiting().event()
+                : Objects.requireNonNullElse(
+                        config.onlyEvent(), awaited.waiting().event());
+        EventModel model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
+        String problem =
+                model == null ? "No event definition has the key " + Texts.printable(event) : obstacle(channel);
+        String late = ifRealMessageComes(channel, event);
+        if (model == null || problem != null) {
+            return new MessageDraft(id, channel.id(), ids, event, List.of(), "", Map.of(), problem, late);
+        }
+
+        JsonMessageWriter message = new JsonMessageWriter();
+        Mapping mapping =
+                config.mapping() == null ? Mapping.NONE : config.mapping().of(event);
+        List<MessageDraft.Field> fields = new ArrayList<>();
+        for (EventPayload field : enterable(config, model, values)) {
+            String value = Strings.emptyToNull(values.getOrDefault(field.getName(), keyValue(config, awaited, field)));
+            String type = Objects.requireNonNullElse(field.getType(), "string");
+            fields.add(new MessageDraft.Field(field.getName(), type, field.isCorrelationParameter(), value));
+            if (value != null) {
+                message.field(mapping, field, value);
+            }
+        }
+        writeEventAndTenant(message, config, event, awaited.tenant());
+        return new MessageDraft(id, channel.id(), ids, event, fields, message.body(), message.attributes(), null, late);
+    }
+
+    /** Leaves out the channels that park each message on arrival, unless there are no others. */
+    private static List<RegisteredChannel> withoutDeadLetterChannels(List<RegisteredChannel> channels) {
+        List<RegisteredChannel> delivering = channels.stream()
+                .filter(channel -> !channel.config().policy().parking().onArrival())
+                .toList();
+        return delivering.isEmpty() ? channels : delivering;
+    }
+
+    /** Returns why no body can be made from fields; null if one can. */
+    private static @Nullable String obstacle(RegisteredChannel channel) {
+        ChannelConfig config = channel.config();
+        var key = config.channelEventKeyDetection();
+        var tenant = config.channelEventTenantIdDetection();
+        boolean hasBean = Stream.of(
+                        config.pipelineDelegateExpression(),
+                        config.deserializerDelegateExpression(),
+                        config.payloadExtractorDelegateExpression(),
+                        config.eventTransformerDelegateExpression(),
+                        config.claimCheckDelegateExpression(),
+                        key == null || config.eventKeyAttribute() != null ? null : key.delegateExpression(),
+                        tenant == null ? null : tenant.delegateExpression())
+                .anyMatch(Objects::nonNull);
+        if (hasBean) {
+            return "Channel " + channel.id() + " reads its messages with a bean of the application";
+        }
+        BodyFormat format = channel.options().format();
+        return format == BodyFormat.JSON
+                ? null
+                : "The messages of channel " + channel.id() + " have the format "
+                        + format.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the fields whose values a publisher chooses, and refuses values for any others. */
+    private static List<EventPayload> enterable(ChannelConfig config, EventModel model, Map<String, String> values) {
+        List<EventPayload> fields = model.getPayload().stream()
+                .filter(field -> !field.isFullPayload() && !config.isMetadata(field.getName()))
+                .toList();
+        List<String> names = fields.stream().map(EventPayload::getName).toList();
+        for (String name : values.keySet()) {
+            if (!names.contains(name)) {
+                throw new IllegalArgumentException(
+                        "Event " + model.getKey() + " has no field " + Texts.printable(name) + ", allowed: " + names);
+            }
+        }
+        return fields;
+    }
+
+    private static @Nullable String keyValue(ChannelConfig config, Awaited awaited, EventPayload field) {
+        if (!field.isCorrelationParameter()) {
+            return null;
+        }
+        return config.correlation() == null
+                ? awaited.values().get(field.getName())
+                : Iterables.getFirst(awaited.values().values(), null);
+    }
+
+    private static void writeEventAndTenant(
+            JsonMessageWriter message, ChannelConfig config, String event, String tenant) {
+        var key = config.channelEventKeyDetection();
+        Location inBody = key == null || key.fixedValue() != null ? null : key.location(false);
+        if (inBody != null) {
+            message.text(inBody, event);
+        } else if (config.eventKeyAttribute() != null) {
+            message.attribute(config.eventKeyAttribute(), event);
+        }
+        var detection = config.channelEventTenantIdDetection();
+        if (detection != null && detection.jsonPointerExpression() != null) {
+            message.text(Location.at(detection.jsonPointerExpression()), tenant);
+        }
+    }
+
+    private static String ifRealMessageComes(RegisteredChannel channel, String event) {
+        ChannelPolicy.DeduplicationPolicy policy = channel.config().policy().deduplication();
+        KeySource key = channel.options().deduplication();
+        String asNew = "is delivered if a receiver then waits for it. " + withoutReceiver(channel, event);
+        if (key.type() == KeySource.Type.NONE) {
+            return "If the real message still comes, it is not recognized as a duplicate. It " + asNew;
+        }
+        String condition =
+                switch (key.type()) {
+                    case ATTRIBUTE -> " with the same attribute " + key.name();
+                    case PAYLOAD -> " with the same " + key.name();
+                    default -> "";
+                };
+        String recognized = policy.onConflict() == ChannelPolicy.OnConflict.IGNORE
+                ? "dropped as a duplicate"
+                : "parked as a conflict, or dropped if its content is identical";
+        return "If the real message comes within " + DurationText.of(policy.window()) + condition + ", it is "
+                + recognized + ". Any other copy " + asNew;
+    }
+
+    private static String withoutReceiver(RegisteredChannel channel, String event) {
+        if (channel.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION) {
+            return "Otherwise it is nacked, and Pub/Sub redelivers it.";
+        }
+        ChannelPolicy policy = channel.config().policy(event);
+        Duration timeToLive = policy.buffer().timeToLive();
+        String end = policy.parking().onNoMatch() == ChannelPolicy.OnNoMatch.DISCARD ? "discarded" : "parked";
+        if (policy.buffer().timeToLiveAttribute() != null) {
+            return "Otherwise it waits for one until its time to live ends, and is then " + end + ".";
+        }
+        return timeToLive.isZero()
+                ? "Otherwise it is " + end + "."
+                : "Otherwise it waits for one for " + DurationText.of(timeToLive) + ", and is then " + end + ".";
+    }
+}

@@ -1,0 +1,213 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.events.EventPublisher;
+import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxContent;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
+import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.HookFailedException;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.flowable.common.engine.api.FlowableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a message that an operator enters in place of one that never came. It becomes an ordinary row, which its
+ * message id and its audit entry mark as entered. Thread safe.
+ */
+@Internal
+public final class MessageEntry {
+    private static final Logger log = LoggerFactory.getLogger(MessageEntry.class);
+
+    /** Matches an id that leaves room for the prefix and a lane's mark in an indexed key. */
+    private static final Pattern ID = Pattern.compile("[a-z0-9-]{1,64}");
+
+    private static final int HASH_LENGTH = 12;
+    private static final int MAX_TRIES = 3;
+    private static final int MAX_AUDIT_ENTRIES = 200;
+    private static final long NO_ROW = 0;
+
+    private final InboxTransactions transactions;
+    private final MessageEditor editor;
+    private final MessageDrafts drafts;
+    private final EventPublisher events;
+    private final Consumer<Lane> relay;
+
+    public MessageEntry(
+            InboxTransactions transactions,
+            MessageEditor editor,
+            EventDefinitions definitions,
+            EventPublisher events,
+            Consumer<Lane> relay) {
+        this.transactions = transactions;
+        this.editor = editor;
+        this.drafts = new MessageDrafts(definitions);
+        this.events = events;
+        this.relay = relay;
+    }
+
+    /** Drafts a wait's message, with the first of the wait's ids that no finished message has. */
+    MessageDraft draft(Awaited awaited, @Nullable ChannelId channel, Map<String, String> values) {
+        String wait = Keys.sha256(awaited.waiting().subscription().getBytes(StandardCharsets.UTF_8))
+                .substring(0, HASH_LENGTH);
+        List<ChannelId> channels =
+                awaited.channels().stream().map(RegisteredChannel::id).toList();
+        String id = transactions.call(session -> {
+            int number = 1;
+            while (find(session, channels, wait + "-" + number)
+                    .filter(row -> row.state().successors().isEmpty())
+                    .isPresent()) {
+                number++;
+            }
+            return wait + "-" + number;
+        });
+        return drafts.draft(id, awaited, channel, values);
+    }
+
+    /**
+     * Stores a message with its audit entry, unless its id is taken.
+     *
+     * @param channels all channels in which the id may be taken
+     */
+    RepairResult enter(
+            RegisteredChannel channel,
+            List<ChannelId> channels,
+            String id,
+            InboxContent content,
+            OperatorAction action) {
+        if (!ID.matcher(id).matches()) {
+            throw new IllegalArgumentException("The id is " + Texts.printable(id)
+                    + ", allowed: 1 to 64 lower-case letters, digits and hyphens. Take that of the draft");
+        }
+        for (int tries = 1; ; tries++) {
+            try {
+                return committed(
+                        transactions.call(session -> store(session, channel, channels, id, content, action)), action);
+            } catch (RefusedException e) {
+                return e.result;
+            } catch (RuntimeException e) {
+                // Another transaction may have stored this id, or created the lane, at the same time.
+                if (!DatabaseFailures.isDuplicateKey(e) || tries == MAX_TRIES) {
+                    return failed(e);
+                }
+            }
+        }
+    }
+
+    private InboxMessage store(
+            InboxSession session,
+            RegisteredChannel channel,
+            List<ChannelId> channels,
+            String id,
+            InboxContent content,
+            OperatorAction action) {
+        find(session, channels, id).ifPresent(row -> {
+            throw new RefusedException(row.id(), "This message was already entered, as row " + row.id());
+        });
+        editor.enter(session, channel, InboxMessage.ENTERED + id, content, why -> new RefusedException(NO_ROW, why));
+        InboxMessage row = find(session, List.of(channel.id()), id).orElseThrow();
+        action.audit(session, ActionMapper.Subject.of(row, null), auditDetail(row));
+        return row;
+    }
+
+    private RepairResult committed(InboxMessage row, OperatorAction action) {
+        log.info(
+                "Message {} ({})",
+                Texts.printable("entered by " + action.actor() + ": " + action.why()),
+                row.describe());
+        if (row.state() == MessageState.PARKED) {
+            events.publish(
+                    new InboxEvent.Parked(InboxEvent.Message.of(row), Reason.DUPLICATE_CONFLICT, action.actor()));
+        }
+        relay.accept(row.lane());
+        return new RepairResult.Done(row.id(), row.state());
+    }
+
+    private static RepairResult failed(RuntimeException failure) {
+        log.debug("An entered message could not be stored", failure);
+        if (DatabaseFailures.isDatabasesFault(failure) && !HookFailedException.isCauseOf(failure)) {
+            return new RepairResult.Busy(
+                    NO_ROW,
+                    "The database failed (" + DatabaseFailures.summary(failure)
+                            + "); if that was at the commit, the message may have been saved. Entering it again with the same id is safe");
+        }
+        return new RepairResult.Refused(
+                NO_ROW,
+                "The message was not stored: " + Causes.names(failure) + ". The whole failure is logged at DEBUG by "
+                        + MessageEntry.class.getName());
+    }
+
+    private static Optional<InboxMessage> find(InboxSession session, List<ChannelId> channels, String id) {
+        return session.instances().messagesWithId(channels, InboxMessage.ENTERED + id).stream()
+                .findFirst();
+    }
+
+    private static String auditDetail(InboxMessage message) {
+        return "event " + message.eventKey() + (message.tenantId().isEmpty() ? "" : ", tenant " + message.tenantId());
+    }
+
+    /** Returns the audit entry that says who entered a message; null if none did, or the entry has expired. */
+    static @Nullable AuditEntry entryOf(InboxSession session, InboxMessage message) {
+        return !message.entered()
+                ? null
+                : entries(session, ActionMapper.AuditColumn.INBOX_ID_, message.id()).stream()
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /**
+     * Returns the audit entry of the newest message that was entered with the event and key of a real one, and not
+     * discarded; null if there is none. The audit trail outlives the entered row.
+     */
+    static @Nullable AuditEntry enteredInPlaceOf(InboxSession session, InboxMessage real) {
+        if (real.entered() || real.correlationKey() == null) {
+            return null;
+        }
+        for (AuditEntry entry : entries(session, ActionMapper.AuditColumn.CORRELATION_KEY_, real.correlationKey())) {
+            InboxMessage row = entry.row() == null ? null : session.operators().message(entry.row());
+            if (auditDetail(real).equals(entry.detail()) && (row == null || row.state() != MessageState.DISCARDED)) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    private static List<AuditEntry> entries(InboxSession session, ActionMapper.AuditColumn column, Object value) {
+        return session.actions().auditBy(column, List.of(value), MAX_AUDIT_ENTRIES).stream()
+                .filter(entry -> entry.action().equals(OperatorAction.Kind.ENTER.name()))
+                .toList();
+    }
+
+    /** Rolls back the transaction, and carries the result for the operator. */
+    private static final class RefusedException extends FlowableException {
+        private static final long serialVersionUID = 1L;
+        private final transient RepairResult result;
+
+        RefusedException(long row, String why) {
+            super("Not entered");
+            this.result = new RepairResult.Refused(row, why);
+            setLogged(false);
+        }
+    }
+}

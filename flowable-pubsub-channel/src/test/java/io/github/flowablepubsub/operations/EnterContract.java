@@ -1,0 +1,188 @@
+package io.github.flowablepubsub.operations;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An operator enters the message that never came. */
+public interface EnterContract {
+
+    Lab lab();
+
+    private PubSubInboxService service() {
+        return lab().node.pubsub.inbox();
+    }
+
+    /** Deploys a channel, and starts an order that waits for the event. All have the same key. */
+    private WaitingInstance waitFor(String key, String event, String policy, String detection, String more) {
+        lab().server.createTopic(key);
+        lab().server.createSubscription(key + "-sub", key);
+        String channel = Models.channel(key, key + "-sub", policy, detection, more);
+        lab().node
+                .deployEvents(
+                        Map.of(key + ".event", event.replace('\'', '"'), key + ".channel", channel.replace('\'', '"')));
+        lab().node.deployProcess(Models.chain(key, Models.catchEvent("wait", key), Models.userTask("invoice")));
+        Lab.eventually("deployed", () -> service().inboundChannels().contains(new ChannelId(key, "")));
+        return service().search(lab().startOrder(key, key + "-1")).waiting().get(0);
+    }
+
+    private WaitingInstance waitFor(String key, String policy) {
+        return waitFor(key, Models.event(key), policy, "{'fixedValue': '" + key + "'}", "");
+    }
+
+    private MessageDraft draft(WaitingInstance wait, Map<String, String> values) {
+        return service()
+                .draft(wait.instance(), wait.subscription(), new ChannelId(wait.event(), ""), values)
+                .orElseThrow();
+    }
+
+    private RepairResult enter(MessageDraft draft) {
+        return enter(draft, draft.body());
+    }
+
+    private RepairResult enter(MessageDraft draft, String body) {
+        return service()
+                .enter(draft.channel(), draft.id(), body.getBytes(UTF_8), draft.attributes(), "erika", "by phone");
+    }
+
+    private InboxMessage delivered(RepairResult result) {
+        assertThat(result).isInstanceOf(RepairResult.Done.class);
+        Lab.eventually(
+                "delivered", () -> service().get(result.id()).orElseThrow().state() == MessageState.DONE);
+        return service().get(result.id()).orElseThrow();
+    }
+
+    @Test
+    default void aMessageIsEnteredOnce_andTheRealOneThenNamesIt() {
+        WaitingInstance wait = waitFor("once", "{'buffer': {'timeToLive': 'PT2H'}}");
+        MessageDraft draft = draft(wait, Map.of("text", "confirmed"));
+        assertThat(draft.ifRealMessageComes()).contains("not recognized as a duplicate", "2 hours", "parked");
+        assertThat(enter(draft, "{")).asString().contains("Refused", "can't be read");
+        assertThat(enter(draft(wait, Map.of("auftragId", "once-2")))).asString().contains("No instance waits");
+        assertThatThrownBy(() -> service().enter(draft.channel(), draft.id(), new byte[0], Map.of(), "erika", " "))
+                .hasMessageContaining("reason is missing");
+        assertThat(lab().inbox.rows("CHANNEL_KEY_ = 'once'")).isEmpty();
+
+        Executor ownThread = click -> new Thread(click).start();
+        List<CompletableFuture<RepairResult>> clicks = IntStream.range(0, 3)
+                .mapToObj(
+                        i -> CompletableFuture.supplyAsync(() -> enter(draft, draft.body() + " ".repeat(i)), ownThread))
+                .toList();
+        List<RepairResult> accepted = clicks.stream()
+                .map(CompletableFuture::join)
+                .filter(result -> !(result instanceof RepairResult.Refused))
+                .toList();
+
+        assertThat(accepted).hasSize(1);
+        InboxMessage entered = delivered(accepted.get(0));
+        assertThat(enter(draft)).asString().contains("already entered, as row " + entered.id());
+        assertThat(lab().inbox.rows("CHANNEL_KEY_ = 'once'")).hasSize(1);
+        assertThat(lab().tasks(wait.instance())).isEqualTo(1);
+        assertThat(entered.entered()).isTrue();
+        assertThat(service().diagnose(entered.id()).orElseThrow().cause()).contains("erika entered it");
+        assertThat(service().search("once-1").entries())
+                .filteredOn(Timeline.Action.class::isInstance)
+                .map(entry -> ((Timeline.Action) entry).audit())
+                .extracting(AuditEntry::action, AuditEntry::actor, AuditEntry::why)
+                .containsExactly(tuple("ENTER", "erika", "by phone"));
+        assertThat(service().draft(wait.instance(), wait.subscription(), null, Map.of()))
+                .isEmpty();
+
+        long real = lab().inbox
+                .messageInState(lab().publish("once", Models.completion("once-1", 1)), "WAITING")
+                .id();
+        Lab.eventually("named", () -> entered.id()
+                .equals(service().diagnose(real).orElseThrow().enteredInstead()));
+    }
+
+    @Test
+    default void aWrongEntryIsDiscardedBeforeAnotherCanBeEntered() {
+        WaitingInstance wait = waitFor("again", "{}");
+        ChannelId channel = new ChannelId("again", "");
+        service().pause(channel, ChannelPause.Scope.DELIVERY, "erika", "check");
+        long wrong = enter(draft(wait, Map.of("text", "wrong"))).id();
+        assertThat(enter(draft(wait, Map.of("text", "right")))).isInstanceOf(RepairResult.Refused.class);
+
+        service().discard(service().get(wrong).orElseThrow().seen(), "erika", "wrong");
+        RepairResult right = enter(draft(wait, Map.of("text", "right")));
+        service().resume(channel, "erika", null);
+        delivered(right);
+    }
+
+    @Test
+    default void eachFieldIsWrittenWhereTheChannelReadsIt() {
+        WaitingInstance wait = waitFor(
+                "mapped",
+                """
+                {'key': 'mapped', 'payload': [{'name': 'auftragId', 'type': 'string', 'correlationParameter': true},
+                  {'name': 'cents', 'type': 'long'}, {'name': 'paid', 'type': 'boolean'}, {'name': 'lines', 'type': 'json'},
+                  {'name': 'source', 'type': 'string', 'header': true}, {'name': 'id', 'type': 'string'}]}
+                """,
+                "{}",
+                "{'fixedValue': 'mapped'}",
+                ", 'messageIdOutputName': 'id', 'mapping': {'root': '/data', 'fields': {'auftragId': '/order/a~1b'}}");
+        Map<String, String> values =
+                Map.of("cents", "9007199254740993", "paid", "true", "lines", "[1.10]", "source", "<phone>");
+        MessageDraft draft = draft(wait, values);
+
+        assertThat(draft.body())
+                .isEqualToIgnoringWhitespace(
+                        "{'order': {'a/b': 'mapped-1'}, 'data': {'cents': 9007199254740993, 'paid': true, 'lines': [1.10]}}"
+                                .replace('\'', '"'));
+        assertThat(draft.attributes()).isEqualTo(Map.of("source", "<phone>"));
+        assertThatThrownBy(() -> draft(wait, Map.of("lines", "[1] x"))).hasMessageContaining("lines must be JSON");
+        assertThatThrownBy(() -> draft(wait, Map.of("id", "1"))).hasMessageContaining("has no field id");
+        assertThat(enter(draft(wait, Map.of("cents", "1,50")))).asString().contains("Refused", "cents");
+        delivered(enter(draft));
+    }
+
+    @Test
+    default void theBodyOfAnotherFormatIsTyped() {
+        WaitingInstance wait =
+                waitFor("typed", Models.event("typed"), "{}", "{'fixedValue': 'typed'}", ", 'deserializerType': 'xml'");
+        MessageDraft draft = draft(wait, Map.of());
+
+        assertThat(draft.problem()).contains("format xml");
+        delivered(enter(draft, "<done><auftragId>typed-1</auftragId></done>"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            conflict | {'deduplication': {'key': 'correlationKey'}} | parked as a conflict
+            direct   | {'ack': 'afterCorrelation'}                  | nacked
+            """)
+    default void theDraftSaysWhatBecomesOfTheRealMessage(String key, String policy, String outcome) {
+        MessageDraft draft = draft(waitFor(key, policy), Map.of());
+        assertThat(draft.ifRealMessageComes()).contains(outcome);
+        InboxMessage entered = delivered(enter(draft));
+
+        if (key.equals("conflict")) {
+            long real = lab().inbox
+                    .messageInState(lab().publish(key, Models.completion("conflict-1", 1)), "PARKED")
+                    .id();
+            assertThat(service().diagnose(real).orElseThrow().enteredInstead()).isEqualTo(entered.id());
+        }
+    }
+}
