@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.bench;
 
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.Outcome;
@@ -28,7 +29,7 @@ final class Nothing extends Correlator {
     }
 
     @Override
-    public Outcome correlate(ParsedMessage message, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(ParsedMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
         return new Outcome.Delivered(Triggered.NONE);
     }

@@ -31,8 +31,17 @@ final class BpmnMessageRoute extends Route {
     private final @Nullable Object value;
     private final @Nullable VariableValue variable;
 
-    BpmnMessageRoute(Receivers receivers, BpmnMessageTarget target, EventInstance event, Set<String> parameters) {
+    /** The instance that an earlier search has found. It is searched first, because a search of all is a scan. */
+    private final @Nullable String foundBefore;
+
+    BpmnMessageRoute(
+            Receivers receivers,
+            BpmnMessageTarget target,
+            EventInstance event,
+            Set<String> parameters,
+            @Nullable String foundBefore) {
         super(receivers, event, parameters);
+        this.foundBefore = foundBefore;
         this.target = target;
         this.value = MessageKeys.correlationValues(event).values().stream()
                 .findFirst()
@@ -64,13 +73,10 @@ final class BpmnMessageRoute extends Route {
         EngineMapper mapper = InboxSession.of(Context.getCommandContext()).engine();
         String message = target.messageName();
         String process = target.processDefinitionKey();
-        List<String> ids = variable == null
-                ? List.of()
-                : mapper.receivers(message, process, target.variable(), variable, event.getTenantId()).stream()
-                        .filter(found ->
-                                variable.text() == null || variable.text().equals(found.text()))
-                        .map(EngineMapper.Receiver::subscriptionId)
-                        .toList();
+        List<String> ids = foundBefore == null ? List.of() : waiting(mapper, foundBefore);
+        if (ids.isEmpty()) {
+            ids = waiting(mapper, null);
+        }
         EventSubscriptionService subscriptions =
                 receivers.engine().getEventSubscriptionServiceConfiguration().getEventSubscriptionService();
         return (ids.isEmpty() ? mapper.starts(message, process, event.getTenantId()) : ids)
@@ -78,6 +84,25 @@ final class BpmnMessageRoute extends Route {
                         .<EventSubscription>map(subscriptions::findById)
                         .filter(Objects::nonNull) // null if the subscription has just been deleted
                         .toList();
+    }
+
+    /** Returns the ids of the subscriptions whose instance has the event's value. */
+    private List<String> waiting(EngineMapper mapper, @Nullable String instance) {
+        if (variable == null) {
+            return List.of();
+        }
+        return mapper
+                .receivers(
+                        target.messageName(),
+                        target.processDefinitionKey(),
+                        target.variable(),
+                        variable,
+                        event.getTenantId(),
+                        instance)
+                .stream()
+                .filter(found -> variable.text() == null || variable.text().equals(found.text()))
+                .map(EngineMapper.Receiver::subscriptionId)
+                .toList();
     }
 
     @Override

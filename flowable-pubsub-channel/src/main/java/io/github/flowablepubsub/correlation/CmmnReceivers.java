@@ -33,9 +33,23 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         super((CmmnEngineConfiguration) engine);
     }
 
-    @Nullable
-    Object planItemInstance(String id) {
+    private @Nullable PlanItemInstanceEntity planItemInstance(String id) {
         return cmmnEngineConfiguration.getPlanItemInstanceEntityManager().findById(id);
+    }
+
+    /** Returns the id of a plan item instance's case instance; null if the plan item instance is gone. */
+    @Nullable
+    String caseInstanceOf(String planItemInstanceId) {
+        PlanItemInstanceEntity item = planItemInstance(planItemInstanceId);
+        return item == null ? null : item.getCaseInstanceId();
+    }
+
+    Callers.Callback callback(String caseInstanceId) {
+        CaseInstanceEntity instance =
+                cmmnEngineConfiguration.getCaseInstanceEntityManager().findById(caseInstanceId);
+        return instance == null
+                ? new Callers.Callback(null, null)
+                : new Callers.Callback(instance.getCallbackType(), instance.getCallbackId());
     }
 
     @Nullable
@@ -48,8 +62,7 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
     /** Returns the id of the definition that a plan item instance runs; null if the instance has just ended. */
     @Nullable
     String definitionId(String planItemInstanceId) {
-        PlanItemInstanceEntity item =
-                cmmnEngineConfiguration.getPlanItemInstanceEntityManager().findById(planItemInstanceId);
+        PlanItemInstanceEntity item = planItemInstance(planItemInstanceId);
         return item == null ? null : item.getCaseDefinitionId();
     }
 
@@ -57,18 +70,19 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         return CaseDefinitionUtil.getCaseDefinition(caseDefinitionId).getKey();
     }
 
-    /** Triggers an active plan item instance, or an available event listener. */
-    void trigger(EventSubscription waiting, EventInstance event) {
-        PlanItemInstanceEntity item =
-                cmmnEngineConfiguration.getPlanItemInstanceEntityManager().findById(waiting.getSubScopeId());
-        boolean receives = item != null
+    /**
+     * Returns whether a plan item instance takes events now: it is active, or an available event listener. A listener
+     * subscribes even while its {@code availableCondition} is false.
+     */
+    boolean receives(String planItemInstanceId) {
+        PlanItemInstanceEntity item = planItemInstance(planItemInstanceId);
+        return item != null
                 && (PlanItemInstanceState.ACTIVE.equals(item.getState())
                         || (PlanItemInstanceState.AVAILABLE.equals(item.getState())
                                 && item.getPlanItemDefinition() instanceof EventListener));
-        if (!receives) {
-            throw new LostRaceException("Plan item instance " + waiting.getSubScopeId() + " of case instance "
-                    + waiting.getScopeId() + " is not in a state to receive event " + waiting.getEventType());
-        }
+    }
+
+    void trigger(EventSubscription waiting, EventInstance event) {
         cmmnEngineConfiguration
                 .getCmmnRuntimeService()
                 .createPlanItemInstanceTransitionBuilder(waiting.getSubScopeId())

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import java.util.function.Function;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
@@ -47,6 +48,10 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public class Correlator {
 
+    /** How often a search is repeated under new locks. Instances may keep subscribing to a broadcast meanwhile. */
+    private static final int MAX_REPEATS = 2;
+
+    private final InstanceTurns turns = new InstanceTurns();
     private final Receivers receivers;
     private final UniqueStarts uniqueStarts;
     private final MessageReader reader;
@@ -73,43 +78,87 @@ public class Correlator {
         return reader.parseOnce(channel, message);
     }
 
+    public InstanceTurns turns() {
+        return turns;
+    }
+
     /**
-     * Finds the message's receivers and triggers them.
+     * Creates the locks for one delivery, which hold nothing yet.
+     *
+     * @param patient whether to wait a few seconds for a busy instance, because the caller can't come back later
+     */
+    public InstanceLocks newLocks(boolean patient) {
+        return new InstanceLocks(turns, receivers, patient);
+    }
+
+    /**
+     * Finds the message's receivers, locks their instances, and triggers them.
      *
      * @param isNext checks that the message is next in its lane. It is called after the search for receivers, so that
      *     it sees every subscription that the search saw
      * @param beforeDelivery runs before the claim check, the receivers or the application's event consumers are called,
      *     so that later failures can be attributed to them
      * @return the outcome; nothing was changed unless it is {@link Outcome.Delivered}
+     * @throws InstanceBusyException if another delivery runs in one of the instances
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Outcome correlate(ParsedMessage parsed, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(ParsedMessage parsed, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         RegisteredChannel channel = parsed.channel();
         Incoming message = parsed.incoming();
-        return tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
-            Found found = findWithCurrentDefinitions(parsed);
+        return traced(channel, message, () -> {
+            locks.beginSearch();
+            Found found = underLocks(locks, () -> findWithCurrentDefinitions(parsed, locks), Found::receivers);
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
             }
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
-                found = find(channel, reader.readWithBody(channel, message));
+                ReadResult withBody = reader.readWithBody(channel, message);
+                locks.beginSearch();
+                found = underLocks(locks, () -> find(channel, withBody, locks), Found::receivers);
             }
             return found.rejection() == null ? deliver(found, beforeDelivery) : found.rejection();
         });
+    }
+
+    /** Traces a delivery. Stepping aside for another one is not an error of its span. */
+    private Outcome traced(RegisteredChannel channel, Incoming message, Supplier<Outcome> delivery) {
+        List<InstanceBusyException> busy = new ArrayList<>();
+        Outcome outcome = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
+            try {
+                return delivery.get();
+            } catch (InstanceBusyException e) {
+                busy.add(e);
+                return new Outcome.NotNext();
+            }
+        });
+        if (!busy.isEmpty()) {
+            throw busy.get(0);
+        }
+        return outcome;
+    }
+
+    /** Runs a search, locks the instances that it has found, and runs it again to see what their last delivery left. */
+    private static <T> T underLocks(
+            InstanceLocks locks, Supplier<T> search, Function<T, List<EventSubscription>> receivers) {
+        T found = search.get();
+        for (int repeats = 0; locks.cover(receivers.apply(found)) && repeats < MAX_REPEATS; repeats++) {
+            found = search.get();
+        }
+        return found;
     }
 
     /**
      * Finds the message's receivers. If there are none, refreshes the event definitions and searches again if they
      * changed.
      */
-    private Found findWithCurrentDefinitions(ParsedMessage message) {
+    private Found findWithCurrentDefinitions(ParsedMessage message, InstanceLocks locks) {
         long changes = definitions.changes();
-        Found found = find(message);
+        Found found = find(message, locks);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
             ReadResult unused = message.result(); // reloads the event definition, which may raise changes()
-            return changes == definitions.changes() ? found : find(message);
+            return changes == definitions.changes() ? found : find(message, locks);
         }
         return found;
     }
@@ -125,15 +174,24 @@ public class Correlator {
         Found(Undelivered rejection) {
             this(List.of(), List.of(), rejection);
         }
+
+        List<EventSubscription> receivers() {
+            return deliveries.stream().map(Delivery::to).toList();
+        }
     }
 
-    private Found find(ParsedMessage message) {
-        return find(message.channel(), message.result());
+    /**
+     * Searches for a message's receivers.
+     *
+     * @param locks those of the delivery that is to follow; null if none is
+     */
+    private Found find(ParsedMessage message, @Nullable InstanceLocks locks) {
+        return find(message.channel(), message.result(), locks);
     }
 
-    private Found find(RegisteredChannel channel, ReadResult reading) {
+    private Found find(RegisteredChannel channel, ReadResult reading, @Nullable InstanceLocks locks) {
         if (reading instanceof ReadResult.Events events) {
-            Found found = find(events.events(), channel.config());
+            Found found = find(events.events(), channel.config(), events.events().size() == 1 ? locks : null);
             Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
@@ -145,16 +203,19 @@ public class Correlator {
         return new Found(Outcome.undelivered(Reason.FILTERED, ""));
     }
 
-    private Found find(List<EventInstance> events, ChannelConfig channel) {
+    private Found find(List<EventInstance> events, ChannelConfig channel, @Nullable InstanceLocks locks) {
         List<Delivery> deliveries = new ArrayList<>();
         List<Route> unclaimed = new ArrayList<>();
         for (EventInstance event : events) {
-            Route route = route(event, channel);
+            Route route = route(event, channel, locks == null ? null : locks.onlyInstance());
             String obstacle = route.obstacle();
             if (obstacle != null) {
                 return new Found(Outcome.undelivered(Reason.UNREADABLE, obstacle));
             }
             List<EventSubscription> matches = route.find();
+            if (locks != null) {
+                locks.lockEarly(matches);
+            }
             if (matches.isEmpty() && appConsumers().isEmpty()) {
                 return new Found(route.noMatch());
             } else if (matches.isEmpty()) {
@@ -179,10 +240,14 @@ public class Correlator {
     }
 
     private Route route(EventInstance event, ChannelConfig channel) {
+        return route(event, channel, null);
+    }
+
+    private Route route(EventInstance event, ChannelConfig channel, @Nullable String foundBefore) {
         BpmnMessageTarget correlation = channel.correlation();
         return correlation == null
                 ? new RegistryRoute(receivers, event, parameters(event))
-                : new BpmnMessageRoute(receivers, correlation, event, parameters(event));
+                : new BpmnMessageRoute(receivers, correlation, event, parameters(event), foundBefore);
     }
 
     /**
@@ -278,7 +343,7 @@ public class Correlator {
      * a delivery is worth attempting. Changes nothing.
      */
     public @Nullable Reason reasonToWait(ParsedMessage message) {
-        Found found = find(message);
+        Found found = find(message, null);
         Reason rejection = found.rejection() == null ? null : found.rejection().reason();
         if (rejection == Reason.AMBIGUOUS
                 || (rejection == null && found.unclaimed().isEmpty())) {
@@ -295,9 +360,11 @@ public class Correlator {
      * @throws NotReceivingException if that receiver can't take the message now; nothing was changed
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver) {
+    public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
         Route route = routeByHand(channel, () -> reader.readWithBody(channel, message));
-        EventSubscription to = ReceiverSelection.byHand(route.find(), receiver, receivers::details);
+        locks.beginSearch();
+        EventSubscription to =
+                underLocks(locks, () -> ReceiverSelection.byHand(route.find(), receiver, receivers::details), List::of);
         if (receivers.isSuspended(to)) {
             throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
         } else if (receivers.hasUnsentRequest(to)) {
@@ -305,7 +372,6 @@ public class Correlator {
         }
         boolean unused = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
             route.deliver(to);
-            Receivers.updateScopesOfEndedTokens();
             return notifyAppConsumers(route.event);
         });
         return new Triggered(TriggeredReceivers.of(to));
@@ -379,7 +445,7 @@ public class Correlator {
 
     /** Returns why a message with this reading could not be delivered now; null if it could. Changes nothing. */
     public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading) {
-        return find(channel, reading).rejection();
+        return find(channel, reading, null).rejection();
     }
 
     /** All subscriptions that match an event now, start events included. Changes nothing. */

@@ -93,7 +93,6 @@ final class Fanout {
                 triggered.addAll(TriggeredReceivers.of(delivery.to()));
             }
         }
-        Receivers.updateScopesOfEndedTokens();
         return moved;
     }
 

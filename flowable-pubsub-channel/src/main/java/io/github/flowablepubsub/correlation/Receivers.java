@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
+import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
+import com.google.common.collect.Iterables;
 import com.google.common.base.Strings;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
@@ -54,21 +56,6 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         super(engine);
     }
 
-    /**
-     * Forces an update of each scope in which a token ended. If two deliveries end a scope's last two tokens
-     * concurrently, neither sees the other and the scope would never end. With the update, one fails on optimistic
-     * locking and is retried. Multi-instance roots are skipped, because Flowable counts their elements itself.
-     */
-    static void updateScopesOfEndedTokens() {
-        CommandContextUtil.getEntityCache(Context.getCommandContext()).findInCache(ExecutionEntity.class).stream()
-                .filter(token -> token.isDeleted()
-                        && token.getCurrentFlowElement() instanceof FlowNode last
-                        && last.getOutgoingFlows().isEmpty())
-                .map(ExecutionEntity::getParent)
-                .filter(scope -> scope != null && !scope.isDeleted() && !scope.isMultiInstanceRoot())
-                .forEach(ExecutionEntity::forceUpdate);
-    }
-
     ProcessEngineConfigurationImpl engine() {
         return processEngineConfiguration;
     }
@@ -113,31 +100,39 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     /** Finds all BPMN and CMMN subscriptions that match the event, including start events. */
     List<EventSubscription> find(EventInstance event) {
         Collection<CorrelationKey> keys = correlationKeys(event);
-        List<EventSubscription> found = new ArrayList<>(findEventSubscriptions(ScopeTypes.BPMN, event, keys));
-        if (cmmnEngine() != null) {
-            found.addAll(findEventSubscriptions(ScopeTypes.CMMN, event, keys));
-        }
-        return found;
+        List<String> scopeTypes = hasCases() ? List.of(ScopeTypes.BPMN, ScopeTypes.CMMN) : List.of(ScopeTypes.BPMN);
+        List<EventSubscription> found = Strings.isNullOrEmpty(event.getTenantId()) && !keys.isEmpty()
+                ? findWithoutTenant(scopeTypes, event, keys)
+                : scopeTypes.stream()
+                        .flatMap(scopeType -> findWithFlowable(scopeType, event, keys).stream())
+                        .toList();
+        return found.stream()
+                .filter(each -> !isCase(each) || each.getSubScopeId() == null || cases().receives(each.getSubScopeId()))
+                .toList();
     }
 
-    /** Runs Flowable's search as a prepared statement if no tenant is involved, and leaves the other cases to Flowable. */
-    @Override
-    @SuppressWarnings("unchecked") // the statement's result map is that of event subscriptions
-    protected List<EventSubscription> findEventSubscriptions(
+    private List<EventSubscription> findWithFlowable(
             String scopeType, EventInstance event, Collection<CorrelationKey> keys) {
-        if (!Strings.isNullOrEmpty(event.getTenantId())) {
-            return TenantFallback.withoutOverriddenStarts(
-                    super.findEventSubscriptions(scopeType, event, keys), this::definitionKey);
-        } else if (keys.isEmpty()) {
-            return super.findEventSubscriptions(scopeType, event, keys);
-        }
+        List<EventSubscription> found = findEventSubscriptions(scopeType, event, keys);
+        return Strings.isNullOrEmpty(event.getTenantId())
+                ? found
+                : TenantFallback.withoutOverriddenStarts(found, this::definitionKey);
+    }
+
+    /** Runs Flowable's search as one prepared statement. */
+    @SuppressWarnings("unchecked") // the statement's result map is that of event subscriptions
+    private static List<EventSubscription> findWithoutTenant(
+            List<String> scopeTypes, EventInstance event, Collection<CorrelationKey> keys) {
         List<String> configurations =
                 keys.stream().map(CorrelationKey::getValue).toList();
         return Context.getCommandContext()
                 .getSession(DbSqlSession.class)
                 .selectListWithRawParameter(
                         EngineMapper.class.getName() + ".subscriptions",
-                        Map.of("event", event.getEventKey(), "scopeType", scopeType, "many", configurations));
+                        Map.of(
+                                "event", event.getEventKey(),
+                                "scopeType", Iterables.getLast(scopeTypes),
+                                "many", configurations));
     }
 
     /**
@@ -148,6 +143,10 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return processEngineConfiguration
                 .getEngineConfigurations()
                 .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+    }
+
+    boolean hasCases() {
+        return cmmnEngine() != null;
     }
 
     CmmnReceivers cases() {
@@ -197,8 +196,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         } else if (receiver == null) {
             return subscription.getProcessDefinitionId();
         }
-        ExecutionEntity execution =
-                processEngineConfiguration.getExecutionEntityManager().findById(receiver);
+        ExecutionEntity execution = findExecution(receiver);
         return execution == null ? null : execution.getProcessDefinitionId();
     }
 
@@ -233,8 +231,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         if (isCase(waiting)) {
             return cases().businessKey(instanceId);
         }
-        ExecutionEntity instance =
-                processEngineConfiguration.getExecutionEntityManager().findById(instanceId);
+        ExecutionEntity instance = findExecution(instanceId);
         return instance == null ? null : instance.getBusinessKey();
     }
 
@@ -247,20 +244,43 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         if (isCase(subscription)) {
             return false; // Flowable does not suspend case instances
         }
-        String executionId = subscription.getExecutionId();
-        if (executionId != null) {
-            // One query caches the execution and its process instance, which the engine reads next.
-            Context.getCommandContext()
-                    .getSession(DbSqlSession.class)
-                    .selectList(EngineMapper.class.getName() + ".waiting", subscription);
-            ExecutionEntity execution =
-                    processEngineConfiguration.getExecutionEntityManager().findById(executionId);
+        if (subscription.getExecutionId() != null) {
+            ExecutionEntity execution = waitingExecution(subscription);
             return execution != null && execution.isSuspended();
         }
         ProcessDefinitionEntity definition = processEngineConfiguration
                 .getProcessDefinitionEntityManager()
                 .findById(subscription.getProcessDefinitionId());
         return definition != null && definition.isSuspended();
+    }
+
+    /** Loads the execution of a BPMN subscription; null if it has ended. */
+    @Nullable
+    ExecutionEntity waitingExecution(EventSubscription subscription) {
+        String id = subscription.getExecutionId();
+        // With eager fetching, Flowable takes one cached execution as proof that it has loaded the whole tree.
+        if (!processEngineConfiguration.getPerformanceSettings().isEnableEagerExecutionTreeFetching()
+                && CommandContextUtil.getEntityCache().findInCache(ExecutionEntityImpl.class, id) == null) {
+            // One query caches the execution and its process instance, which the engine reads next.
+            Context.getCommandContext()
+                    .getSession(DbSqlSession.class)
+                    .selectList(EngineMapper.class.getName() + ".waiting", subscription);
+        }
+        return findExecution(id);
+    }
+
+    /** Loads an execution; null if it has ended. */
+    @Nullable
+    ExecutionEntity findExecution(String id) {
+        try {
+            return processEngineConfiguration.getExecutionEntityManager().findById(id);
+        } catch (NullPointerException e) {
+            // With eager fetching, Flowable expects the execution to exist.
+            if (CommandContextUtil.getDbSqlSession().selectById(ExecutionEntityImpl.class, id) == null) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /**
@@ -270,16 +290,14 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     boolean hasUnsentRequest(EventSubscription subscription) {
         String execution = subscription.getExecutionId();
         return execution != null
-                && awaitsReply(execution)
+                && awaitsReply(findExecution(execution))
                 && !InboxSession.of(Context.getCommandContext())
                         .engine()
                         .sendJobs(execution)
                         .isEmpty();
     }
 
-    static boolean awaitsReply(String executionId) {
-        ExecutionEntity execution =
-                CommandContextUtil.getExecutionEntityManager().findById(executionId);
+    static boolean awaitsReply(@Nullable ExecutionEntity execution) {
         return execution != null
                 && execution.getCurrentFlowElement() instanceof SendEventServiceTask task
                 && task.isTriggerable();
@@ -333,16 +351,13 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
      * so that optimistic locking fails the commit if that happens later.
      */
     void requireStillThere(EventSubscription subscription) {
-        CommandContext command = Context.getCommandContext();
-        Object receiver = isCase(subscription)
-                ? cases().planItemInstance(subscription.getSubScopeId())
-                : processEngineConfiguration.getExecutionEntityManager().findById(subscription.getExecutionId());
-        boolean there = receiver instanceof ExecutionEntity execution
-                // The engine runs this query next, and then hits MyBatis' cache.
-                ? command.getSession(DbSqlSession.class)
-                        .selectList("selectEventSubscriptionsByExecution", execution.getId())
-                        .contains(subscription)
-                : receiver != null && InboxSession.of(command).engine().stillThere(subscription.getId()) == 1;
+        boolean there = isCase(subscription)
+                ? cases().receives(subscription.getSubScopeId())
+                : waitingExecution(subscription) != null
+                        // The engine runs this query next, and then hits MyBatis' cache.
+                        && CommandContextUtil.getDbSqlSession()
+                                .selectList("selectEventSubscriptionsByExecution", subscription.getExecutionId())
+                                .contains(subscription);
         if (!there) {
             throw new LostRaceException("Instance " + instance(subscription)
                     + " moved on before the delivery: execution " + execution(subscription) + " waits no longer");

@@ -41,6 +41,8 @@ public final class RunningActivity {
     public static @Nullable String id(EntityCache entities) {
         return entities.findInCache(ActivityInstanceEntity.class).stream()
                 .filter(activity -> activity.getEndTime() == null)
+                // A boundary event starts after its activity, and before that runs.
+                .filter(activity -> !(activity.isInserted() && "boundaryEvent".equals(activity.getActivityType())))
                 .collect(Collectors.<ActivityInstance, String, ActivityInstance>toMap(
                         ActivityInstance::getProcessInstanceId,
                         activity -> activity,

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventsubscription.api.EventSubscription;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -56,6 +58,11 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
 
         Change(Kind kind, String id) {
             this(kind, id, "");
+        }
+
+        static Change of(EventSubscription subscription) {
+            String configuration = Objects.requireNonNullElse(subscription.getConfiguration(), MatchKeys.ANY);
+            return new Change(Kind.SUBSCRIPTION, subscription.getEventType(), configuration, subscription.getId());
         }
     }
 
@@ -124,7 +131,7 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         if (entity instanceof Job job
                 && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType())
                 && job.getExecutionId() != null
-                && Receivers.awaitsReply(job.getExecutionId())) {
+                && Receivers.awaitsReply(CommandContextUtil.getExecutionEntityManager().findById(job.getExecutionId()))) {
             notifyAfterCommit(
                     new Change(Kind.EXECUTION, job.getExecutionId())); // a reply may have waited for the request
         }
@@ -138,12 +145,10 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
     }
 
     private void onSubscribed(EventSubscriptionEntity subscription) {
-        String eventKey = subscription.getEventType();
         String instance = subscription.getProcessInstanceId();
         String definition = subscription.getProcessDefinitionId();
-        if (!MessageEventSubscriptionEntity.EVENT_TYPE.equals(eventKey)) {
-            String configuration = Objects.requireNonNullElse(subscription.getConfiguration(), MatchKeys.ANY);
-            notifyAfterCommit(new Change(Kind.SUBSCRIPTION, eventKey, configuration, subscription.getId()));
+        if (!MessageEventSubscriptionEntity.EVENT_TYPE.equals(subscription.getEventType())) {
+            notifyAfterCommit(Change.of(subscription));
         } else if (instance != null) {
             notifyAfterCommit(new Change(Kind.INSTANCE, instance));
         } else if (definition != null) {

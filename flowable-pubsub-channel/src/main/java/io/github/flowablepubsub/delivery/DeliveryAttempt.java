@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
@@ -57,6 +58,7 @@ final class DeliveryAttempt {
     private final DeliveryContext context;
     private final RegisteredChannel channel;
     private final BodyReservation memory;
+    private final InstanceLocks instances;
     private final long start = System.nanoTime();
 
     private Phase phase = Phase.CLAIMING;
@@ -70,7 +72,13 @@ final class DeliveryAttempt {
     /** The id of the activity at which the process failed; null if unknown. */
     private @Nullable String failedAt;
 
-    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory) {
+    /**
+     * Prepares an attempt.
+     *
+     * @param patient whether it waits a few seconds for another delivery in its instance, instead of stepping aside
+     */
+    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory, boolean patient) {
+        this.instances = context.correlator().newLocks(patient);
         this.context = context;
         this.channel = channel;
         this.memory = memory;
@@ -84,7 +92,7 @@ final class DeliveryAttempt {
      */
     <T> T inTransaction(InWorkMark mark, Function<InboxSession, T> work) {
         T result;
-        try {
+        try (instances) {
             result = context.transactions()
                     .call(
                             work,
@@ -147,7 +155,7 @@ final class DeliveryAttempt {
     private Outcome searchAndTrigger(InboxSession session, LaneOrder order) {
         ClaimedMessage message = message();
         Supplier<Outcome> correlation = () -> context.correlator()
-                .correlate(message.parse(session), () -> message.isNext(session, order), this::callApplication);
+                .correlate(message.parse(session), instances, () -> message.isNext(session, order), this::callApplication);
         try {
             return Objects.requireNonNull(claimed).running().withTimeout(correlation);
         } catch (RuntimeException | Error e) {

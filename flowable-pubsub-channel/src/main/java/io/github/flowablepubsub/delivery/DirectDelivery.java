@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.InstanceBusyException;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
@@ -145,7 +146,7 @@ public final class DirectDelivery {
     private Result retryRaces(NewMessage message, RegisteredChannel channel, BodyReservation memory) {
         Lane needed = message.lane();
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory, true);
             try {
                 createLockRow(needed);
                 // The row is not committed while the attempt runs, so it is never marked.
@@ -153,7 +154,7 @@ public final class DirectDelivery {
                         new InWorkMark(), session -> insertAndDeliver(session, message, channel, attempt)));
             } catch (PausedException e) {
                 return new Paused();
-            } catch (BodyReservation.NotGrantedException e) {
+            } catch (BodyReservation.NotGrantedException | InstanceBusyException e) {
                 return new Rejected(Reason.HELD_BACK, e.getMessage());
             } catch (RejectedException e) {
                 return new Rejected(e.reason, e.getMessage());

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.InstanceBusyException;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -68,6 +69,7 @@ public final class InboxDelivery {
     private final Consumer<Lane> relay;
 
     private final MemoryWaits memoryWaits;
+    private final InstanceWaits instanceWaits;
 
     /**
      * The outcomes of rows whose delivery the database has timed out on this node, by row id. Such a timeout releases the
@@ -78,11 +80,12 @@ public final class InboxDelivery {
             .expireAfterWrite(LONGEST_PAUSE)
             .build();
 
-    public InboxDelivery(DeliveryContext context, Rekeying rekeying, MemoryWaits memoryWaits, Consumer<Lane> relay) {
+    public InboxDelivery(DeliveryContext context, Rekeying rekeying, MemoryWaits memoryWaits, InstanceWaits instanceWaits, Consumer<Lane> relay) {
         this.context = context;
         this.transactions = context.transactions();
         this.rekeying = rekeying;
         this.memoryWaits = memoryWaits;
+        this.instanceWaits = instanceWaits;
         this.relay = relay;
     }
 
@@ -133,6 +136,7 @@ public final class InboxDelivery {
         BodyReservation memory = memoryWaits.claim(lane);
         InWorkMark mark = new InWorkMark();
         boolean waitsForMemory = false;
+        InstanceBusyException busy = null;
         Next next;
         try {
             next = context.channels()
@@ -142,7 +146,11 @@ public final class InboxDelivery {
         } catch (BodyReservation.NotGrantedException e) {
             waitsForMemory = true;
             next = Next.IDLE;
+        } catch (InstanceBusyException e) {
+            busy = e;
+            next = Next.IDLE;
         } finally {
+            instanceWaits.visited(lane, busy);
             if (waitsForMemory) {
                 memoryWaits.keep(lane, memory);
             } else {
@@ -182,11 +190,11 @@ public final class InboxDelivery {
         Next run() {
             boolean writeKeys = true;
             for (int tries = 1; ; tries++) {
-                DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
+                DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory, false);
                 Committed committed;
                 try {
                     committed = commit(attempt, writeKeys);
-                } catch (BodyReservation.NotGrantedException e) {
+                } catch (BodyReservation.NotGrantedException | InstanceBusyException e) {
                     throw e;
                 } catch (RuntimeException | Error failure) {
                     if (attempt.phase() == Phase.CLAIMING) {
@@ -303,7 +311,7 @@ public final class InboxDelivery {
          */
         private Next writeOutcome(InboxRow row, Outcome outcome) {
             for (int tries = 1; ; tries++) {
-                DeliveryAttempt recording = new DeliveryAttempt(context, channel, memory);
+                DeliveryAttempt recording = new DeliveryAttempt(context, channel, memory, false);
                 Optional<Next> next = recording.inTransaction(mark, session -> {
                     if (!session.lock(lane)) {
                         return Optional.empty();

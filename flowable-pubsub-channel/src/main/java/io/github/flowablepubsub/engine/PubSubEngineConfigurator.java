@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.correlation.AvailableListeners;
+import io.github.flowablepubsub.store.RollbackOnError;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.DefinitionFiles;
@@ -78,6 +80,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     private final PubSubPublisher publisher = new PubSubPublisher();
     private final SetupWarnings warnings = new SetupWarnings();
     private final Set<FlowableEventDispatcher> dispatchers = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<AbstractEngineConfiguration> caseEngines = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable EventRegistryEngineConfiguration eventRegistry;
     private @Nullable Connections connections;
     private volatile @Nullable PubSubRuntime runtime;
@@ -161,6 +164,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             FlowableVersion.requireSupported();
             if (engine instanceof ProcessEngineConfigurationImpl) {
                 EngineListeners.install(engine);
+                RollbackOnError.install(engine);
             }
         }
         EventRegistryEngineConfigurator configurator = first(engine, EventRegistryEngineConfigurator.class);
@@ -304,6 +308,9 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
                 engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
         if (cmmn != null) {
             listenTo(cmmn);
+            if (runtime != null && caseEngines.add(cmmn)) {
+                AvailableListeners.addTo(cmmn, runtime.wakeUps());
+            }
             if (engine == cmmn) {
                 log.warn(
                         "The CMMN engine {} has an event registry without a process engine: channels of type pubsub are not"

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import com.google.common.base.Strings;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
@@ -104,7 +106,7 @@ public final class MessageRepair {
 
     RepairResult retry(Seen seen, OperatorAction action, Duration timeout) {
         String by = action.actor();
-        Operation opened = (session, row) -> {
+        Operation opened = (session, row, locks) -> {
             boolean due = row.nextAttempt() == null || !row.nextAttempt().isAfter(row.now());
             if (row.heldBack()) {
                 throw refused(
@@ -125,7 +127,7 @@ public final class MessageRepair {
     RepairResult edit(Seen seen, MessageEditor editor, InboxContent content, String actor, String why) {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.EDIT, actor, why);
         String by = action.actor();
-        Work edited = (session, row) -> {
+        Work edited = (session, row, locks) -> {
             // The guarded update comes first: it locks the row against a wake-up or another operator. HELD_BACK is
             // dropped, because with that reason the message would not get a full time to live.
             Reason reason = row.heldBack() ? null : Reason.named(row.reason());
@@ -155,7 +157,7 @@ public final class MessageRepair {
     RepairResult discard(Seen seen, OperatorAction action, Duration timeout) {
         String by = action.actor();
         String reason = action.why();
-        Operation discarded = (session, row) -> discarded(row, prefixedError("Discarded: " + reason, row));
+        Operation discarded = (session, row, locks) -> discarded(row, prefixedError("Discarded: " + reason, row));
         return change(seen, timeout, action, MessageState.DISCARDED, discarded, row -> {
             logged(row, "discarded by " + by + ": " + reason);
             events.publish(new InboxEvent.Discarded(InboxEvent.Message.of(row), null, by));
@@ -166,7 +168,7 @@ public final class MessageRepair {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.PARK, actor, why);
         String by = action.actor();
         String reason = action.why();
-        Operation parked = (session, row) -> {
+        Operation parked = (session, row, locks) -> {
             if (row.state() == MessageState.PARKED) {
                 throw refused(row, "It is parked already");
             }
@@ -186,7 +188,7 @@ public final class MessageRepair {
         String by = action.actor();
         String to = OperatorAction.required("receiver", receiver);
         long start = System.nanoTime();
-        Operation delivered = (session, row) -> RowChange.delivered(deliver(session, row, to));
+        Operation delivered = (session, row, locks) -> RowChange.delivered(deliver(session, row, to, locks));
         return change(seen, LOCK_TIMEOUT, action, MessageState.DONE, delivered, row -> {
             logged(row, "delivered to " + to + ", which " + by + " has chosen");
             Duration took = Duration.ofNanos(System.nanoTime() - start);
@@ -197,7 +199,7 @@ public final class MessageRepair {
         });
     }
 
-    private Triggered deliver(InboxSession session, InboxMessage row, String receiver) {
+    private Triggered deliver(InboxSession session, InboxMessage row, String receiver, InstanceLocks locks) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED) {
             throw refused(
@@ -216,7 +218,7 @@ public final class MessageRepair {
                 .anyMatch(pause -> pause.channelId().equals(row.channel()))) {
             throw refused(row, "Channel " + row.channel() + " is paused; resume it first");
         }
-        return correlator.deliverTo(channel, message, receiver);
+        return correlator.deliverTo(channel, message, receiver, locks);
     }
 
     private static void logged(InboxMessage row, String what) {
@@ -261,7 +263,7 @@ public final class MessageRepair {
 
     /** Computes the change to a row within the transaction. Throws a {@link NotDoneException} to refuse the action. */
     private interface Operation {
-        RowChange of(InboxSession session, InboxMessage row);
+        RowChange of(InboxSession session, InboxMessage row, InstanceLocks locks);
     }
 
     /** Aborts an action: rolls back its transaction and carries the result for the operator. */
@@ -285,7 +287,7 @@ public final class MessageRepair {
 
     /** Writes a row's change and its audit entry. Throws a {@link NotDoneException} to refuse the action. */
     private interface Work {
-        Changed apply(InboxSession session, InboxMessage row);
+        Changed apply(InboxSession session, InboxMessage row, InstanceLocks locks);
     }
 
     /** Applies and audits one state change. After the commit, {@code committed} receives the row as it was before. */
@@ -296,8 +298,8 @@ public final class MessageRepair {
             MessageState to,
             Operation operation,
             Consumer<InboxMessage> committed) {
-        Work work = (session, row) -> {
-            RowChange change = operation.of(session, row);
+        Work work = (session, row, locks) -> {
+            RowChange change = operation.of(session, row, locks);
             write(session, row, change, action.actor());
             action.audit(
                     session, ActionMapper.Subject.of(row, change.triggered().firstInstance()), formerState(row));
@@ -313,9 +315,9 @@ public final class MessageRepair {
         int tries = 0;
         int races = 0;
         do {
-            try {
+            try (InstanceLocks locks = correlator.newLocks(true)) {
                 Changed changed = transactions.call(
-                        session -> tryOnce(session, seen, inLane, work),
+                        session -> tryOnce(session, seen, inLane, work, locks),
                         MessageRepair::isDelivered,
                         () -> "row " + seen.id());
                 if (changed != null) {
@@ -327,6 +329,8 @@ public final class MessageRepair {
                 }
             } catch (NotDoneException e) {
                 return e.result;
+            } catch (InstanceBusyException e) {
+                return new Busy(seen.id(), e.getMessage() + "; try again when its steps have ended");
             } catch (NotReceivingException e) {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
@@ -358,7 +362,7 @@ public final class MessageRepair {
     /**
      * Runs the work if the row is unchanged since the operator saw it. Returns null if its lane could not be locked.
      */
-    private @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work) {
+    private @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work, InstanceLocks locks) {
         InboxMessage row = session.operators().message(seen.id());
         if (row != null && inLane) {
             Lane lane = row.lane();
@@ -375,7 +379,7 @@ public final class MessageRepair {
         } else if (row.state().successors().isEmpty()) {
             throw refused(row, "It is " + Explanation.word(row.state()) + ", which is final");
         }
-        Changed changed = work.apply(session, row);
+        Changed changed = work.apply(session, row, locks);
         Lane left = row.lane();
         channels.find(left.channel()).ifPresent(channel -> LaneOrder.release(session, left, channel));
         return changed;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.relay;
 
+import io.github.flowablepubsub.delivery.InstanceWaits;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -65,6 +66,7 @@ public final class Relay {
     private final Predicate<ChannelId> paused;
     private final LaneQueue queue;
     private final MemoryWaits memoryWaits;
+    private final InstanceWaits instanceWaits;
     private final InboxDelivery delivery;
     private final Sweep sweep;
     private final MissedWakeUps missed;
@@ -96,8 +98,16 @@ public final class Relay {
         this.queue = lanes;
         this.memoryWaits =
                 new MemoryWaits(capacity.delivering(), lane -> lanes.offer(lane, ReadyLanes.Priority.GRANTED));
-        this.delivery = new InboxDelivery(context, rekeying, memoryWaits, lanes::offer);
-        this.sweep = new Sweep(context.transactions(), lanes, memoryWaits);
+        this.instanceWaits = InstanceWaits.following(context.correlator().turns(), (lane, delay) -> {
+            if (delay.isZero()) {
+                lanes.offer(lane);
+            } else {
+                lanes.offerAfter(lane, delay);
+            }
+        });
+        this.delivery = new InboxDelivery(context, rekeying, memoryWaits, instanceWaits, lanes::offer);
+        Predicate<Lane> waitsForMemory = memoryWaits::contains;
+        this.sweep = new Sweep(context.transactions(), lanes, waitsForMemory.or(instanceWaits::contains));
         this.missed = new MissedWakeUps(
                 context.transactions(),
                 context.channels(),
@@ -168,6 +178,7 @@ public final class Relay {
         }
         workers = null;
         memoryWaits.releaseAll();
+        instanceWaits.clear();
     }
 
     /** Adjusts the number of workers, and releases granted memory that no worker has claimed. Needs no database. */

@@ -44,7 +44,10 @@ final class Sweep {
 
     private final InboxTransactions transactions;
     private final LaneQueue lanes;
-    private final MemoryWaits memoryWaits;
+
+    /** Whether a lane waits for memory or for its instance, and is offered when that is free. */
+    private final Predicate<Lane> waits;
+
     private final UnscheduledRows unscheduled;
 
     /**
@@ -57,8 +60,8 @@ final class Sweep {
     /** The last order key of each channel that {@link #nextLanes} returned, where the next pass continues. */
     private final Map<ChannelId, String> lastVisited = new HashMap<>();
 
-    Sweep(InboxTransactions transactions, LaneQueue lanes, MemoryWaits memoryWaits) {
-        this.memoryWaits = memoryWaits;
+    Sweep(InboxTransactions transactions, LaneQueue lanes, Predicate<Lane> waits) {
+        this.waits = waits;
         this.transactions = transactions;
         this.lanes = lanes;
         this.unscheduled = new UnscheduledRows(transactions);
@@ -82,9 +85,8 @@ final class Sweep {
         OffsetDateTime begin =
                 whole ? transactions.call(session -> session.inbox().now()) : lastWholePass;
         Set<ChannelId> backlogs = new HashSet<>();
-        // Skip lanes that wait for memory: the grant offers them. Only the whole pass visits them, to check that they
-        // still need the memory.
-        Predicate<Lane> skipped = lane -> !whole && memoryWaits.contains(lane);
+        // Only the whole pass visits the lanes that wait, to check that they still have to.
+        Predicate<Lane> skipped = lane -> !whole && waits.test(lane);
         int found = 0;
         List<DueFrom> all = channels.stream()
                 .map(id -> new DueFrom(id, whole ? BEGINNING : searchFrom.getOrDefault(id, BEGINNING)))

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.retention;
 
+import io.github.flowablepubsub.store.InstanceLockMapper;
 import com.google.common.base.Ticker;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
@@ -81,6 +82,7 @@ public final class Retention {
         if (lanes) {
             lanesAt = System.nanoTime() + LANES_EVERY.toNanos();
             tidyLanes(ChannelId.UNIQUE_STARTS);
+            tidyLanes(InstanceLockMapper.CHANNEL);
         }
         Map<ChannelId, ChannelPolicy> policies = new HashMap<>();
         if (!channels.all().isEmpty()) { // an empty registry may just not have been loaded yet

@@ -97,13 +97,16 @@ public interface EngineMapper {
     /**
      * Finds the message subscriptions of instances whose process variable has this value. Local variables of
      * sub-processes, executions and tasks are ignored.
+     *
+     * @param instance the only process instance to search; null for all
      */
     List<Receiver> receivers(
             String messageName,
             String processDefinitionKey,
             String variable,
             VariableValue value,
-            @Nullable String tenantId);
+            @Nullable String tenantId,
+            @Nullable String instance);
 
     /** Finds subscriptions of message start events; only the newest version of a definition has one. */
     List<String> starts(String messageName, String processDefinitionKey, @Nullable String tenantId);

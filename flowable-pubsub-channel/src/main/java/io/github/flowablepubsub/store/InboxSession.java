@@ -62,6 +62,10 @@ public final class InboxSession {
         return session.getCustomMapper(InstanceMapper.class);
     }
 
+    public InstanceLockMapper instanceLocks() {
+        return session.getCustomMapper(InstanceLockMapper.class);
+    }
+
     public ProgressMapper progress() {
         return session.getCustomMapper(ProgressMapper.class);
     }

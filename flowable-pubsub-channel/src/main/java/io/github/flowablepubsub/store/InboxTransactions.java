@@ -95,6 +95,7 @@ public final class InboxTransactions {
                 EngineMapper.class,
                 ActionMapper.class,
                 InstanceMapper.class,
+                InstanceLockMapper.class,
                 ProgressMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // also loads the mapper's XML file

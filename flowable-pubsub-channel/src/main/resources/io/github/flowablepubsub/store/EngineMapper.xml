@@ -33,15 +33,15 @@
     </select>
 
     <!--
-        Flowable's search for an event without a tenant. Its own query takes longer to build than to run. concat() keeps
-        MySQL from walking the primary key.
+        Flowable's search for an event without a tenant, in processes and one further scope type. Its own query takes longer
+        to build than to run. concat() keeps MySQL from walking the primary key.
     -->
     <select id="subscriptions" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues"
             resultMap="org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntityImpl.eventSubscriptionResultMap">
         select RES.* from ${prefix}ACT_RU_EVENT_SUBSCR RES
-        where RES.EVENT_TYPE_ = #{event} and <include refid="pubsub.unindexed"><property name="column" value="RES.SCOPE_TYPE_"/></include> = #{scopeType}
+        where RES.EVENT_TYPE_ = #{event} and RES.SCOPE_TYPE_ in ('bpmn', #{scopeType})
             and (RES.CONFIGURATION_ is null or RES.CONFIGURATION_ in (#{many}))
-        order by concat(RES.ID_, '')
+        order by concat(RES.SCOPE_TYPE_, RES.ID_)
     </select>
 
     <select id="stillThere" resultType="int" flushCache="true">
@@ -112,6 +112,7 @@
             <otherwise>v.DOUBLE_ = #{value.decimal}</otherwise></choose>
             and (select d.KEY_ from ${prefix}ACT_RU_EXECUTION e join ${prefix}ACT_RE_PROCDEF d on d.ID_ = e.PROC_DEF_ID_
                 where e.ID_ = v.EXECUTION_ID_) = #{processDefinitionKey}
+            <if test="instance != null">and s.PROC_INST_ID_ = #{instance}</if>
             <if test="tenantId != null and tenantId != ''">and s.TENANT_ID_ = #{tenantId}</if>
     </select>
 

@@ -79,14 +79,14 @@ public class CrossChannelTest {
         }
     }
 
-    /** Each step waits for the other one, so that neither transaction sees the other's end: the instance would never end. */
+    /** Each step gives the other time to begin. If it did, neither would see the other's end, and the instance would never end. */
     @ParameterizedTest
     @EnumSource(names = {"POSTGRES", "MARIADB"})
     public void twoMessagesThatEndTheLastBranchesAtOnceEndTheInstance(TestDatabase kind) {
         CountDownLatch both = new CountDownLatch(2);
         JavaDelegate meet = execution -> {
             both.countDown();
-            var unused = Uninterruptibles.awaitUninterruptibly(both, Duration.ofSeconds(20));
+            var unused = Uninterruptibles.awaitUninterruptibly(both, Duration.ofSeconds(1));
         };
         try (Lab lab = Lab.start(kind, Map.of("treffen", meet))) {
             lab.node.deployEvents(Map.of("b.event", Models.event("begonnen"), "f.event", Models.event("fertig")));

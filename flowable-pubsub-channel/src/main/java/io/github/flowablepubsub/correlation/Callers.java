@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.correlation;
+
+import java.util.Objects;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
+
+/** Follows call activities, process tasks and case tasks from an instance up to its topmost caller. */
+final class Callers {
+
+    // Flowable's callback types. Their class is missing without a CMMN engine.
+    private static final String CASE_CALLS_CASE = "cmmn-1.1-to-cmmn-1.1-child-case";
+    private static final String CASE_CALLS_PROCESS = "cmmn-1.1-to-bpmn-2.0-child-process";
+    private static final String PROCESS_CALLS_CASE = "bpmn-2.0-to-cmmn-1.1-child-case";
+
+    /** The execution or plan item instance that waits for an instance's end, as Flowable stores it. */
+    record Callback(@Nullable String type, @Nullable String id) {}
+
+    private final Receivers receivers;
+
+    Callers(Receivers receivers) {
+        this.receivers = receivers;
+    }
+
+    /** Returns the id of the topmost caller of a waiting receiver's instance, or else that of the instance itself. */
+    String topmost(EventSubscription receiver) {
+        String instance = Objects.requireNonNull(Receivers.instance(receiver));
+        return Receivers.isCase(receiver)
+                ? ofCase(instance)
+                : Objects.requireNonNullElse(ofExecution(receivers.waitingExecution(receiver)), instance);
+    }
+
+    private String ofCase(String caseInstance) {
+        return Objects.requireNonNullElse(ofCallback(receivers.cases().callback(caseInstance)), caseInstance);
+    }
+
+    private @Nullable String ofExecution(@Nullable ExecutionEntity execution) {
+        if (execution == null) {
+            return null;
+        }
+        String rootId = Objects.requireNonNullElse(execution.getRootProcessInstanceId(), execution.getProcessInstanceId());
+        ExecutionEntity root = receivers.findExecution(rootId);
+        return root == null
+                ? rootId
+                : Objects.requireNonNullElse(ofCallback(new Callback(root.getCallbackType(), root.getCallbackId())), rootId);
+    }
+
+    /** Returns null if nothing waits for the instance. */
+    private @Nullable String ofCallback(Callback callback) {
+        String type = callback.type();
+        String id = callback.id();
+        if (id != null && PROCESS_CALLS_CASE.equals(type)) {
+            return ofExecution(receivers.findExecution(id));
+        }
+        boolean byCase = CASE_CALLS_CASE.equals(type) || CASE_CALLS_PROCESS.equals(type);
+        String caller = id != null && byCase && receivers.hasCases() ? receivers.cases().caseInstanceOf(id) : null;
+        return caller == null ? null : ofCase(caller);
+    }
+}

@@ -1,0 +1,33 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.Internal;
+import org.flowable.common.engine.api.FlowableException;
+
+/**
+ * Thrown when another delivery runs in a receiver's instance. No step has run, and the transaction must be rolled back.
+ */
+@Internal
+public final class InstanceBusyException extends FlowableException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final String instance;
+    private final boolean onOtherNode;
+
+    InstanceBusyException(String instance, boolean onOtherNode) {
+        super("Another message is being delivered to its instance");
+        this.instance = instance;
+        this.onOtherNode = onOtherNode;
+        setLogged(false); // expected under concurrency, and handled
+    }
+
+    /** Returns the id of the busy instance. If another node has one of several, it is the first of them. */
+    public String instance() {
+        return instance;
+    }
+
+    /** Returns whether another node has the instance, so that this node will not learn when it is free. */
+    public boolean onOtherNode() {
+        return onOtherNode;
+    }
+}

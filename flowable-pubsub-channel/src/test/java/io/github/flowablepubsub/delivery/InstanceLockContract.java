@@ -1,0 +1,330 @@
+package io.github.flowablepubsub.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RepairResult;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** At most one delivery runs in an instance, on two nodes. A message with the text "slow" blocks in its step. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-per-instance")
+abstract class InstanceLockContract {
+
+    private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
+
+    private final TestDatabase kind;
+
+    /** The ids of the messages, once for each attempt that has begun or ended. */
+    private final Multiset<String> begun = ConcurrentHashMultiset.create();
+
+    private final Multiset<String> ended = ConcurrentHashMultiset.create();
+
+    /** The order, once for each step that has begun. */
+    private final Multiset<String> steps = ConcurrentHashMultiset.create();
+
+    private final Set<String> inStep = ConcurrentHashMap.newKeySet();
+    private final Set<String> overlaps = ConcurrentHashMap.newKeySet();
+    private volatile CountDownLatch slowStep = new CountDownLatch(0);
+    private Lab lab;
+    private Node second;
+
+    InstanceLockContract(TestDatabase kind) {
+        this.kind = kind;
+    }
+
+    /** Called by the processes. */
+    public final class Step {
+        public void run(DelegateExecution execution) {
+            String order = (String) execution.getVariable("auftragId");
+            Object text = execution.getVariable("text");
+            if (!inStep.add(order)) {
+                overlaps.add(order);
+            }
+            steps.add(order);
+            var unused = Uninterruptibles.awaitUninterruptibly(
+                    slowStep, Duration.ofMillis("slow".equals(text) ? 60_000 : "busy".equals(text) ? 20 : 0));
+            inStep.remove(order);
+        }
+    }
+
+    private final class Attempts implements Tracing {
+        @Override
+        public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
+            begun.add(messageId);
+            try {
+                return work.get();
+            } finally {
+                ended.add(messageId);
+            }
+        }
+    }
+
+    @BeforeAll
+    void start() {
+        lab = Lab.start(kind.create(), Map.of("step", new Step()), settings -> settings.setTracing(new Attempts()));
+        for (String event : List.of("a", "b", "all")) {
+            lab.node.deployEvents(Map.of(event + ".event", Models.event(event)));
+        }
+        lab.channel("one", "{}", BY_TYPE)
+                .channel("two", "{}", BY_TYPE)
+                .channel("broadcast", "{\"cardinality\": \"all\"}", BY_TYPE)
+                .channel("direct", "{\"ack\": \"afterCorrelation\"}", BY_TYPE)
+                .channel("parked", "{\"parking\": {\"onArrival\": true}}", BY_TYPE);
+        lab.server.createTopic("plain");
+        lab.server.createSubscription("plain-sub", "plain");
+        lab.node.deployEvents(
+                Map.of(
+                        "plain.channel",
+                        Models.channel(
+                                "plain",
+                                "plain-sub",
+                                "{}",
+                                BY_TYPE,
+                                ", \"correlation\": {\"messageName\": \"m\", \"processDefinitionKey\": \"plain\", \"variable\": \"auftragId\"}")));
+
+        lab.node.deployProcess(parallel("parallel", Bpmn.catching("y", "b")));
+        lab.node.deployProcess(Models.chain("called", Bpmn.catching("wait", "b")));
+        lab.node.deployProcess(parallel(
+                "caller", "<callActivity id=\"y\" calledElement=\"called\" flowable:inheritVariables=\"true\"/>"));
+        lab.node.deployProcess(parallel(
+                        "plain",
+                        "<intermediateCatchEvent id=\"y\"><messageEventDefinition messageRef=\"m\"/></intermediateCatchEvent>")
+                .replace("<process ", "<message id=\"m\" name=\"m\"/><process "));
+        lab.node.deployProcess(Models.chain("parcels", parcels()));
+        lab.node.deployProcess(Models.definitions(
+                "listener",
+                "<startEvent id=\"start\"/><parallelGateway id=\"fork\"/>" + Bpmn.catching("x", "a") + step("xStep")
+                        + Bpmn.catching("y", "all").replace("${auftragId}", "everybody") + step("yStep")
+                        + Bpmn.path("start", "fork", "x", "xStep", "x") + Bpmn.path("fork", "y", "yStep", "y")));
+        second = lab.anotherNode();
+    }
+
+    private static String step(String id) {
+        return "<serviceTask id=\"%s\" flowable:expression=\"${step.run(execution)}\"/>".formatted(id);
+    }
+
+    /** Waits for event a, and in parallel at the element y. */
+    private static String parallel(String key, String y) {
+        return Models.definitions(
+                key,
+                "<startEvent id=\"start\"/><parallelGateway id=\"fork\"/>" + Bpmn.catching("x", "a") + y
+                        + step("xStep") + step("yStep") + Models.userTask("xDone") + Models.userTask("yDone")
+                        + Bpmn.path("start", "fork", "x", "xStep", "xDone") + Bpmn.path("fork", "y", "yStep", "yDone"));
+    }
+
+    private static String parcels() {
+        return "<subProcess id=\"parcel\"><multiInstanceLoopCharacteristics isSequential=\"false\">"
+                + "<loopCardinality>${parcels}</loopCardinality></multiInstanceLoopCharacteristics>"
+                + "<startEvent id=\"packed\"/>"
+                + Bpmn.catching("wait", "a").replace("${auftragId}", "${auftragId}-${loopCounter}")
+                + step("record") + Models.userTask("check") + Bpmn.path("packed", "wait", "record", "check") + "</subProcess>";
+    }
+
+    @BeforeEach
+    void blockSlowSteps() {
+        slowStep = new CountDownLatch(1);
+        overlaps.clear();
+    }
+
+    @AfterEach
+    void releaseSlowSteps() {
+        slowStep.countDown();
+        assertThat(overlaps).as("orders in which two steps ran at once").isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        second.close();
+        lab.close();
+    }
+
+    private RuntimeService runtime() {
+        return lab.node.engine.getRuntimeService();
+    }
+
+    private String publish(String channel, String event, String key, String text) {
+        return lab.publish(channel, Bpmn.body(event, key, text));
+    }
+
+    private void holdInSlowStep(String order, String key) {
+        publish("one", "a", key, "slow");
+        Lab.eventually("the slow step", () -> inStep.contains(order));
+    }
+
+    /** Ends the slow step of a {@link #parallel} order, and checks that its second message follows. */
+    private void assertFollows(String message, String order, String instance) {
+        assertThat(steps.count(order)).as("steps while the first is slow").isEqualTo(1);
+        slowStep.countDown();
+
+        InboxTable.Row row = lab.inbox.messageInState(message, "DONE");
+        assertThat(row.attempts()).isEqualTo(1);
+        assertThat(row.error()).isNull();
+        assertThat(steps.count(order)).isEqualTo(2);
+        assertThat(lab.tasks(instance)).isEqualTo(2);
+        assertThat(lab.database.count("ACT_RU_VARIABLE", "NAME_ = 'text' and PROC_INST_ID_ = '" + instance + "'"))
+                .isEqualTo(1);
+    }
+
+    /** Each node tries once. H2 lets the node that does not have the instance wait in the database. */
+    private void awaitSteppingAside(String message) {
+        Lab.eventually(
+                "both nodes to try",
+                () -> lab.inbox.rows("MESSAGE_ID_ = '" + message + "' and STATE_ = 'DONE'").size() == 1
+                        || (kind == TestDatabase.H2 ? begun.count(message) >= 1 : ended.count(message) >= 3));
+    }
+
+    @Test
+    void aMessageOfAnotherChannelStepsAsideAndFollows() {
+        String instance = lab.startOrder("parallel", "o1");
+        holdInSlowStep("o1", "o1");
+
+        String message = publish("two", "b", "o1", "second");
+        awaitSteppingAside(message);
+
+        assertFollows(message, "o1", instance);
+    }
+
+    @Test
+    void aCalledProcessCountsAsItsCaller() {
+        String instance = lab.startOrder("caller", "o2");
+        holdInSlowStep("o2", "o2");
+
+        String message = publish("two", "b", "o2", "second");
+        awaitSteppingAside(message);
+
+        assertFollows(message, "o2", instance);
+    }
+
+    @Test
+    void aPlainBpmnMessageStepsAside() {
+        String instance = lab.startOrder("plain", "o3");
+        holdInSlowStep("o3", "o3");
+
+        String message = publish("plain", "b", "o3", "second");
+        awaitSteppingAside(message);
+
+        assertFollows(message, "o3", instance);
+    }
+
+    @Test
+    void withAfterCorrelationAMessageWaitsForItsTurn() {
+        String instance = lab.startOrder("parallel", "o4");
+        holdInSlowStep("o4", "o4");
+
+        String message = publish("direct", "b", "o4", "second");
+        Lab.eventually("its first try to end", () -> ended.contains(message));
+
+        assertFollows(message, "o4", instance);
+    }
+
+    @Test
+    void anOperatorIsToldThatTheInstanceIsBusy() {
+        String instance = lab.startOrder("parallel", "o5");
+        long row = lab.inbox
+                .messageInState(publish("parked", "b", "o5", "second"), "PARKED")
+                .id();
+        holdInSlowStep("o5", "o5");
+        PubSubInboxService inbox = lab.node.pubsub.inbox();
+        Supplier<RepairResult> deliver =
+                () -> inbox.deliver(inbox.get(row).orElseThrow().seen(), instance, "operator");
+
+        assertThat(deliver.get()).isInstanceOf(RepairResult.Busy.class);
+        slowStep.countDown();
+
+        Lab.eventually("delivered", () -> deliver.get() instanceof RepairResult.Done);
+        assertThat(steps.count("o5")).isEqualTo(2);
+    }
+
+    @Test
+    void theApplicationNeitherWaitsNorFailsBecauseOfTheLock() {
+        String instance = lab.startOrder("parallel", "o6");
+        holdInSlowStep("o6", "o6");
+
+        assertThat(CompletableFuture.runAsync(() -> {
+                    runtime().setVariable(instance, "note", "changed");
+                    runtime().deleteProcessInstance(instance, "cancelled");
+                }))
+                .succeedsWithin(Duration.ofSeconds(30));
+    }
+
+    @Test
+    @Tag("nothing-stops-the-rest")
+    @Tag("flat-cost")
+    void parcelsBehindASlowOneHoldUpNoOtherOrderAndNeedFewTriesEach() {
+        int count = 60;
+        String instance = runtime()
+                .startProcessInstanceByKey("parcels", Map.of("auftragId", "o7", "parcels", count))
+                .getId();
+        holdInSlowStep("o7", "o7-0");
+        List<String> parcels = IntStream.range(1, count)
+                .mapToObj(i -> publish("one", "a", "o7-" + i, "parcel"))
+                .toList();
+        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+
+        lab.startOrder("parallel", "other");
+        lab.inbox.messageInState(publish("one", "a", "other", "quick"), "DONE");
+        int before = parcels.stream().mapToInt(begun::count).sum();
+        slowStep.countDown();
+
+        Lab.eventually("all to be delivered", () -> lab.tasks(instance) == count);
+        assertThat(steps.count("o7")).isEqualTo(count);
+        assertThat(lab.inbox.rows("CORRELATION_KEY_ like 'o7-%'")).allMatch(row -> row.attempts() == 1);
+        assertThat(parcels.stream().mapToInt(begun::count).sum() - before).isLessThan(10 * count);
+    }
+
+    @Test
+    void broadcastsGetThroughWhileEachOfTheirInstancesIsKeptBusy() {
+        List<String> orders = List.of("l1", "l2", "l3", "l4", "l5", "l6");
+        orders.forEach(order -> lab.startOrder("listener", order));
+        List<String> broadcasts = new ArrayList<>();
+
+        // Each order always has further messages, until the broadcasts are through.
+        Lab.eventually("the broadcasts", () -> {
+            for (String order : orders) {
+                for (long open = lab.inbox.rows("CORRELATION_KEY_ = '" + order + "' and STATE_ = 'OPEN'").size()
+                                + lab.server.stats("one-sub").backlog() / orders.size();
+                        open < 5;
+                        open++) {
+                    publish("one", "a", order, "busy");
+                }
+            }
+            if (broadcasts.isEmpty() && steps.containsAll(orders)) {
+                broadcasts.add(publish("broadcast", "all", "everybody", "first"));
+                broadcasts.add(publish("broadcast", "all", "everybody", "second"));
+            }
+            return lab.inbox.rows("EVENT_KEY_ = 'all' and STATE_ = 'DONE'").size() == 2;
+        });
+
+        assertThat(lab.inbox.rows("EVENT_KEY_ = 'all'")).allMatch(row -> row.attempts() == 1 && row.error() == null);
+        Lab.eventually("the rest", () -> lab.database.rows("OPEN") == 0);
+    }
+}

@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("once")
+@Tag("extended")
+@ExtendWith(OnMySql.class)
+class InstanceLockMySqlTest extends InstanceLockContract {
+
+    InstanceLockMySqlTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("spring-boot")
+@Tag("extended")
+class InstanceLockPostgresTest extends InstanceLockContract {
+
+    InstanceLockPostgresTest() {
+        super(TestDatabase.POSTGRES);
+    }
+}
