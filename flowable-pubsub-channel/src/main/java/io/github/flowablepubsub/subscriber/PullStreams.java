@@ -136,14 +136,14 @@ final class PullStreams implements ClientInterceptor {
     }
 
     /**
-     * Cancels streams that have received no message within the limit, because they may have stalled without an error.
-     * The client library opens new ones.
+     * Ends the streams that have received no message within the limit, because they may have stalled without an error.
+     * See {@link #finish}.
      */
     void renewSilent(Duration limit, Runnable beforeEach) {
         Instant since = Instant.now().minus(limit);
-        open.stream().filter(stream -> stream.lastMessage.isBefore(since)).forEach(stream -> {
+        open.stream().filter(stream -> stream.isSilentSince(since)).forEach(stream -> {
             beforeEach.run();
-            stream.cancel("no message for " + limit, null);
+            stream.finish();
         });
     }
 
@@ -180,6 +180,10 @@ final class PullStreams implements ClientInterceptor {
             super(call);
             this.channel = channel;
             this.options = options;
+        }
+
+        synchronized boolean isSilentSince(Instant time) {
+            return !closing && lastMessage.isBefore(time);
         }
 
         synchronized void finish() {

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.server;
 import com.google.pubsub.v1.AcknowledgeRequest;
 import com.google.pubsub.v1.PublishRequest;
 import com.google.pubsub.v1.PubsubMessage;
+import com.google.pubsub.v1.StreamingPullResponse;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +25,7 @@ public final class FaultyPubSub {
     private final Map<String, BooleanSupplier> lostConfirmations = new ConcurrentHashMap<>();
     private final Map<String, List<PubsubMessage>> refused = new ConcurrentHashMap<>();
     private final AtomicInteger emptyAcks = new AtomicInteger();
+    private final AtomicBoolean delaysNextMessage = new AtomicBoolean();
 
     public final PubSubServer server = PubSubServer.start(new Faults());
 
@@ -33,6 +36,11 @@ public final class FaultyPubSub {
     /** The topic accepts messages, but answers {@code UNAVAILABLE} whenever the condition holds. */
     public void loseConfirmations(String topic, BooleanSupplier when) {
         lostConfirmations.put(ResourceNames.topic(topic), when);
+    }
+
+    /** The next message that a stream gets stays in transit until the client half-closes that stream. */
+    public void delayNextMessage() {
+        delaysNextMessage.set(true);
     }
 
     public void heal(String topic) {
@@ -64,6 +72,9 @@ public final class FaultyPubSub {
 
                 @Override
                 public void onHalfClose() {
+                    if (faulty.inTransit != null) {
+                        call.sendMessage(faulty.inTransit);
+                    }
                     if (faulty.refusal.isOk()) {
                         super.onHalfClose();
                     } else {
@@ -77,6 +88,7 @@ public final class FaultyPubSub {
     private final class FaultyCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private Status refusal = Status.OK;
         private boolean unconfirmed;
+        private volatile A inTransit;
 
         FaultyCall(ServerCall<Q, A> call) {
             super(call);
@@ -93,6 +105,17 @@ public final class FaultyPubSub {
                 }
             } else if (request instanceof AcknowledgeRequest ack && ack.getAckIdsCount() == 0) {
                 emptyAcks.incrementAndGet();
+            }
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (response instanceof StreamingPullResponse pulled
+                    && pulled.getReceivedMessagesCount() > 0
+                    && delaysNextMessage.getAndSet(false)) {
+                inTransit = response;
+            } else {
+                super.sendMessage(response);
             }
         }
 

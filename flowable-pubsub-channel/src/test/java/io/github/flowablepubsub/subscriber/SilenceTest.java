@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
+import static io.github.flowablepubsub.lab.BillingLab.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -31,7 +33,8 @@ class SilenceTest {
 
     private final Database database = TestDatabase.H2.create();
     private final FragileSource fragile = new FragileSource(database.pool());
-    private final PubSubServer server = PubSubServer.start();
+    private final FaultyPubSub pubSub = new FaultyPubSub();
+    private final PubSubServer server = pubSub.server;
     private final Node node = Node.start(
             database,
             Node.settings(server.endpoint()).setMaxSilence(LIMIT),
@@ -90,6 +93,16 @@ class SilenceTest {
         assertThat(status().error()).isNull();
         assertThat(server.stats(SUB).nacks()).isZero();
         Lab.eventually("the old ones are closed", () -> server.stats(SUB).openStreams() == 1);
+    }
+
+    /** A cancelled stream would lose it until its ack deadline of a minute. */
+    @Test
+    void aMessageInTransitArrivesWhenItsStreamIsReplaced() {
+        pubSub.delayNextMessage();
+
+        publish();
+
+        soon().until(() -> new InboxTable(database).rows().size() == published);
     }
 
     @Test
