@@ -3,6 +3,7 @@ package io.github.flowablepubsub.pipeline;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Threads;
 import java.io.IOException;
@@ -25,8 +26,7 @@ final class FetchedRevision {
     /** How long a refusal answers for further messages. It is short, so that a retry notices a granted role. */
     private static final Duration REFUSAL_TIME_TO_LIVE = Duration.ofSeconds(2);
 
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
-    private static final int MAX_DOUBLINGS = 5;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(8));
 
     /** The number of consecutive failures that make an outage. A single one should not affect health. */
     private static final int OUTAGE_FAILURES = 2;
@@ -113,7 +113,7 @@ final class FetchedRevision {
     }
 
     private synchronized void failed(Throwable cause) {
-        endAttempt(FIRST_BACKOFF.multipliedBy(1L << Math.min(failures++, MAX_DOUBLINGS)));
+        endAttempt(BACKOFF.delay(failures++));
         failure = "Fetching schema revision " + name + " failed with "
                 + (cause instanceof IOException ? cause.getMessage() : Causes.root(cause));
     }

@@ -11,6 +11,7 @@ import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.publisher.PublisherClients.Confirmed;
 import io.github.flowablepubsub.publisher.PublisherClients.Failed;
 import io.github.flowablepubsub.publisher.PublisherClients.Result;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Logs;
 import java.time.Duration;
@@ -37,8 +38,7 @@ public final class PubSubPublisher {
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
     private static final int TIMEOUT_MULTIPLIER = 4;
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private record Destination(PubSubConnection connection, String topic) {}
 
@@ -131,20 +131,19 @@ public final class PubSubPublisher {
         long end = System.nanoTime() + timeout.toNanos();
         Duration left = timeout;
         Duration attemptTimeout = FIRST_ATTEMPT;
-        Duration backoff = FIRST_BACKOFF;
         Failed previous = null;
-        while (true) {
+        for (int retries = 0; ; retries++) {
             Result result = clients.publish(destination.connection(), request, Comparators.min(attemptTimeout, left));
             if (!(result instanceof Failed failed) || !failed.failure().isTransient()) {
                 return result;
             }
+            Duration backoff = BACKOFF.delay(retries);
             left = Duration.ofNanos(end - System.nanoTime()).minus(backoff);
             if (left.toMillis() <= 0) {
                 // The last attempt may have had next to no time, so its timeout says less than the failure before it.
                 return failed.failure().isTimeout() && previous != null ? previous : failed;
             }
             TimeUnit.NANOSECONDS.sleep(backoff.toNanos());
-            backoff = Comparators.min(backoff.multipliedBy(2), MAX_BACKOFF);
             if (failed.failure().isTimeout()) {
                 attemptTimeout = Comparators.min(attemptTimeout.multipliedBy(TIMEOUT_MULTIPLIER), timeout);
             }

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.publisher;
 
-import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,16 +125,17 @@ final class SendJobLocks implements EngineLifecycleListener {
     /** Runs the work in a transaction, with exponential backoff, until it returns true or the lock has expired. */
     private Future<?> untilDone(JobEntity job, Duration delay, BooleanSupplier work) {
         Instant expiry = now().plusMillis(jobs.getAsyncExecutor().getAsyncJobLockTimeInMillis());
-        return schedule(job.getId(), work, delay, expiry);
+        return schedule(job.getId(), work, Backoff.doubling(delay, MAX_DELAY), 0, expiry);
     }
 
-    private Future<?> schedule(String job, BooleanSupplier work, Duration delay, Instant expiry) {
+    private Future<?> schedule(String job, BooleanSupplier work, Backoff backoff, int retries, Instant expiry) {
         Runnable attempt = () -> {
             if (!isDone(job, work) && now().isBefore(expiry)) {
-                var unused = schedule(job, work, Comparators.min(delay.multipliedBy(2), MAX_DELAY), expiry);
+                var unused = schedule(job, work, backoff, retries + 1, expiry);
             }
         };
-        return thread.schedule(Threads.surviving(attempt), delay.toMillis(), TimeUnit.MILLISECONDS);
+        return thread.schedule(
+                Threads.surviving(attempt), backoff.delay(retries).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private boolean isDone(String job, BooleanSupplier work) {

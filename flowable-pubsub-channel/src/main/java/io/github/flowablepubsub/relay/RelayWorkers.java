@@ -7,6 +7,7 @@ import io.github.flowablepubsub.delivery.InboxDelivery;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Texts;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class RelayWorkers {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
-    private static final Duration BASE_BACKOFF = Duration.ofMillis(50);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(100), Duration.ofMillis(6400));
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final int CALM_INTERVALS_UNTIL_SHRINKING = 10;
 
@@ -107,7 +108,7 @@ final class RelayWorkers {
             int failed = 0;
             while (isNeeded()) {
                 Lane lane = queue.take(IDLE);
-                Duration backoff = BASE_BACKOFF.multipliedBy(2L << Math.min(failed, 6));
+                Duration backoff = BACKOFF.delay(failed);
                 if (lane != null && !deliver(lane, backoff)) {
                     failed++;
                     TimeUnit.MILLISECONDS.sleep(backoff.toMillis());
