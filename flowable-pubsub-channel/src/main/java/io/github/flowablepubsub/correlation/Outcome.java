@@ -25,13 +25,28 @@ public sealed interface Outcome {
      *     wait
      * @param receiverPending whether its receiver exists but is not ready, in which case the message does not expire
      * @param holdsUpOthers whether a suspended receiver keeps the message from active ones, which raises the alert at once
+     * @param permanent whether the process has failed in a way that no retry can fix
      */
     record Undelivered(
-            Reason reason, String detail, @Nullable MatchKeys awaited, boolean receiverPending, boolean holdsUpOthers)
+            Reason reason,
+            String detail,
+            @Nullable MatchKeys awaited,
+            boolean receiverPending,
+            boolean holdsUpOthers,
+            boolean permanent)
             implements Outcome {
 
+        Undelivered(
+                Reason reason,
+                String detail,
+                @Nullable MatchKeys awaited,
+                boolean receiverPending,
+                boolean holdsUpOthers) {
+            this(reason, detail, awaited, receiverPending, holdsUpOthers, false);
+        }
+
         Undelivered withHint(String hint) {
-            return new Undelivered(reason, detail + ". " + hint, awaited, receiverPending, holdsUpOthers);
+            return new Undelivered(reason, detail + ". " + hint, awaited, receiverPending, holdsUpOthers, permanent);
         }
     }
 
@@ -42,6 +57,10 @@ public sealed interface Outcome {
 
     static Undelivered undelivered(Reason reason, String detail, @Nullable MatchKeys awaited) {
         return new Undelivered(reason, detail, awaited, false, false);
+    }
+
+    static Undelivered failedPermanently(String detail) {
+        return new Undelivered(Reason.PROCESS_FAILED, detail, null, false, false, true);
     }
 
     /**

@@ -4,7 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
-import org.flowable.common.engine.api.FlowableObjectNotFoundException;
+import io.github.flowablepubsub.store.LostRaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +42,13 @@ public final class CompositeFailureClassifier {
     }
 
     /**
-     * Returns whether a failure is worth an immediate retry: the receiver has disappeared, a race was lost, or the
-     * connection broke.
+     * Returns whether a failure is worth an immediate retry, because a race was lost or the connection broke.
+     *
+     * @param inApplication whether the application's code has failed, or the writing of its changes
      */
-    public boolean isWorthAnotherTry(Throwable failure) {
-        return failure instanceof FlowableObjectNotFoundException
-                || kind(failure) == FailureKind.RACE
-                || DatabaseFailures.breaksConnection(failure);
+    public boolean isWorthAnotherTry(Throwable failure, boolean inApplication) {
+        FailureKind kind = kind(failure);
+        return LostRaces.isLost(failure, kind, inApplication)
+                || (kind != FailureKind.PERMANENT && DatabaseFailures.breaksConnection(failure));
     }
 }

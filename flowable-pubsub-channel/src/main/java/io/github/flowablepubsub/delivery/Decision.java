@@ -12,6 +12,7 @@ import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
@@ -73,7 +74,10 @@ public final class Decision {
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
             case AMBIGUOUS, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
-            case PROCESS_FAILED -> processFailed(facts, policy.retry(), outcome.detail());
+            case PROCESS_FAILED ->
+                outcome.permanent()
+                        ? park(reason, "Not retried, because the failure is permanent: " + outcome.detail())
+                        : processFailed(facts, policy.retry(), outcome.detail());
             case IN_WORK ->
                 facts.row().consecutiveFailures() == 0 // retry once: the crash may have another cause
                         ? retry(facts, policy.retry(), Reason.PROCESS_FAILED, facts.now(), outcome.detail())
@@ -164,8 +168,8 @@ public final class Decision {
      * are not retried together.
      */
     static Duration backOff(RetryPolicy retry, int failures, double jitter) {
-        double grown = (double) retry.initialDelay().toMillis() * Math.pow(retry.multiplier(), Math.min(failures, 60));
-        double capped = Math.min(grown, (double) retry.maxDelay().toMillis());
+        Backoff backoff = new Backoff(retry.initialDelay(), retry.multiplier(), retry.maxDelay());
+        double capped = (double) backoff.delay(failures).toMillis();
         return Duration.ofMillis((long) (capped / 2 + capped / 2 * jitter));
     }
 

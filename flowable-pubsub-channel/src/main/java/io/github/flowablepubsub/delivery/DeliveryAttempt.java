@@ -1,13 +1,15 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.correlation.RunningActivity;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.RowChange;
@@ -23,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryAttempt {
 
-    /** The maximum number of tries without backoff, the first included, for a message that loses a race. */
-    static final int MAX_TRIES = 3;
-
     /** How far an attempt has come. */
     enum Phase {
         /** It locks the lane and reads a row. A failure concerns no message yet. */
@@ -35,7 +34,9 @@ final class DeliveryAttempt {
         /** It reads the message and searches for receivers, with the plugin's own statements. */
         SEARCHING,
         /** It has called the application: receivers, a claim check or an event consumer. Lasts until the commit. */
-        DELIVERING
+        DELIVERING,
+        /** The database has failed the plugin's own update of the row. */
+        RECORDING
     }
 
     /** What an attempt has done with its row. */
@@ -155,7 +156,8 @@ final class DeliveryAttempt {
     private Outcome searchAndTrigger(InboxSession session, LaneOrder order) {
         ClaimedMessage message = message();
         Supplier<Outcome> correlation = () -> context.correlator()
-                .correlate(message.parse(session), instances, () -> message.isNext(session, order), this::callApplication);
+                .correlate(
+                        message.parse(session), instances, () -> message.isNext(session, order), this::callApplication);
         try {
             return Objects.requireNonNull(claimed).running().withTimeout(correlation);
         } catch (RuntimeException | Error e) {
@@ -171,7 +173,16 @@ final class DeliveryAttempt {
      */
     Changed write(InboxSession session, RowChange decided) {
         change = decided;
-        message().write(session, decided);
+        try {
+            message().write(session, decided);
+        } catch (RuntimeException e) {
+            if (phase == Phase.DELIVERING
+                    && DatabaseFailures.isDatabasesFault(e)
+                    && !DatabaseFailures.hasLostTransaction(e)) {
+                phase = Phase.RECORDING;
+            }
+            throw e;
+        }
         boolean noReceiver = decided.reason() == Reason.NO_MATCH || decided.reason() == Reason.NO_CORRELATION_VALUE;
         if (noReceiver && decided.state().isOutOfQueue()) {
             context.correlator().reportNonMatching(session, channel, message().row(), this::callApplication);
@@ -179,8 +190,19 @@ final class DeliveryAttempt {
         return new Changed(decided);
     }
 
-    private void callApplication() {
+    /** Blames the application for the failures from here on. */
+    void callApplication() {
         phase = Phase.DELIVERING;
+    }
+
+    /** Returns whether the application's code has failed, or the writing of its changes. */
+    boolean failedInApplication(Throwable failure) {
+        return phase == Phase.DELIVERING || HookFailedException.isCauseOf(failure);
+    }
+
+    /** Returns whether this attempt has lost a race or its connection. */
+    boolean isWorthAnotherTry(Throwable failure) {
+        return context.failures().isWorthAnotherTry(failure, failedInApplication(failure));
     }
 
     Phase phase() {

@@ -1,23 +1,22 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.correlation.InstanceBusyException;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.InstanceBusyException;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
-import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
-import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Causes;
@@ -64,15 +63,10 @@ public final class DirectDelivery {
     /** The delivery was rolled back because the channel is paused. The message must be held, not nacked. */
     public record Paused() implements Result {}
 
-    /**
-     * The database failed the delivery. The message must be held and retried, not nacked.
-     *
-     * @param inProcess whether the failure may concern only this message, as one in its process may
-     * @param rejection what to report if the message is nacked after all
-     */
-    public record DatabaseFailed(Throwable failure, boolean inProcess, Rejected rejection) implements Result {}
+    /** The failure concerns the whole node. The message must be held and retried, not nacked. */
+    public record Outage(Throwable failure) implements Result {}
 
-    /** How long a message that is held back or hits an infrastructure failure is retried before it is rejected. */
+    /** How long a message that is held back is retried before it is rejected. */
     private static final Duration RETRY_FOR = Duration.ofMillis(500);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -124,7 +118,7 @@ public final class DirectDelivery {
         context.reporter().rejected(message, rejected.reason(), rejected.error());
     }
 
-    /** Retries a rejection for a moment if its cause is often brief, such as another delivery of the key. */
+    /** Retries a message that is held back for a moment, because another delivery of its key is often brief. */
     private Result retryBriefly(NewMessage message, BodyReservation memory, BooleanSupplier stopped) {
         long end = System.nanoTime() + RETRY_FOR.toNanos();
         while (!stopped.getAsBoolean()) {
@@ -132,9 +126,8 @@ public final class DirectDelivery {
                     .find(message.channel())
                     .map(channel -> retryRaces(message, channel, memory))
                     .orElseGet(Stopped::new);
-            boolean oftenBrief = result instanceof Rejected rejected
-                    && (rejected.reason() == Reason.HELD_BACK || rejected.reason() == Reason.INFRASTRUCTURE_FAILED);
-            if (!oftenBrief || System.nanoTime() - end > 0) {
+            boolean heldBack = result instanceof Rejected rejected && rejected.reason() == Reason.HELD_BACK;
+            if (!heldBack || System.nanoTime() - end > 0) {
                 return result;
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
@@ -159,11 +152,8 @@ public final class DirectDelivery {
             } catch (RejectedException e) {
                 return new Rejected(e.reason, e.getMessage());
             } catch (RuntimeException | Error failure) {
-                // Another node created the lane's lock row, or stored the same message, at the same moment.
-                boolean collision = attempt.phase() == Phase.CLAIMING && DatabaseFailures.isDuplicateKey(failure);
-                if (tries >= DeliveryAttempt.MAX_TRIES
-                        || !(collision || context.failures().isWorthAnotherTry(failure))) {
-                    return resultOf(attempt, failure);
+                if (tries == LostRaces.MAX_TRIES || !attempt.isWorthAnotherTry(failure)) {
+                    return resultOf(message, attempt, failure);
                 }
                 needed = failure instanceof LostRaceException race && race.lane != null ? race.lane : needed;
             }
@@ -175,21 +165,14 @@ public final class DirectDelivery {
         context.transactions().call(session -> session.lock(lane));
     }
 
-    private Result resultOf(DeliveryAttempt attempt, Throwable failure) {
+    private Result resultOf(NewMessage message, DeliveryAttempt attempt, Throwable failure) {
+        // A failure outside any statement, such as a lack of memory, may also follow from this message.
+        boolean ownStatement = !attempt.failedInApplication(failure) && Causes.include(failure, SQLException.class);
+        if (probe.isOutage(failure, !ownStatement, message.content().body().length)) {
+            return new Outage(failure);
+        }
         Undelivered outcome = attempt.outcomeOf(failure);
-        Rejected rejected = new Rejected(outcome.reason(), outcome.detail());
-        boolean infrastructure = outcome.reason() == Reason.INFRASTRUCTURE_FAILED;
-        boolean brokenConnection = DatabaseFailures.breaksConnection(failure);
-        if (!infrastructure && !brokenConnection) {
-            return rejected;
-        }
-        boolean inProcess = attempt.phase() == Phase.DELIVERING;
-        // A session timeout follows from this message's slow step, and would recur however long the message is held.
-        if (Causes.include(failure, SQLException.class) && !DatabaseFailures.isSessionTimeout(failure)) {
-            // A broken connection may follow from this message's size.
-            return new DatabaseFailed(failure, inProcess || brokenConnection, rejected);
-        }
-        return probe.succeeds() ? rejected : new DatabaseFailed(failure, false, rejected);
+        return new Rejected(outcome.reason(), outcome.detail());
     }
 
     private MessageStore.Deduplicated insertAndDeliver(
@@ -207,6 +190,7 @@ public final class DirectDelivery {
         NewMessage message = found.fresh().get(0);
         if (message.state() == MessageState.DISCARDED) {
             store.insert(session, found.fresh());
+            attempt.callApplication(); // the commit writes the hooks' changes
             return found;
         } else if (message.reason() != null) {
             throw new RejectedException(message.reason(), message.error());

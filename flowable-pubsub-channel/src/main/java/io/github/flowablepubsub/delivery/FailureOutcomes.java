@@ -32,10 +32,12 @@ final class FailureOutcomes {
         }
         String error = describe(failure, activity);
         boolean inOwnCode = phase != Phase.DELIVERING;
-        if (kind != FailureKind.PROCESS || (inOwnCode && DatabaseFailures.isDatabasesFault(failure))) {
+        boolean inHook = HookFailedException.isCauseOf(failure);
+        if (DatabaseFailures.isTransient(kind)
+                || (inOwnCode && !inHook && DatabaseFailures.isDatabasesFault(failure))) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, error);
         }
-        if (HookFailedException.isCauseOf(failure)) {
+        if (inHook) {
             return Outcome.undelivered(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
         }
         if (inOwnCode && Causes.include(failure, LinkageError.class)) {
@@ -47,7 +49,9 @@ final class FailureOutcomes {
             return Outcome.undelivered(
                     Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
         }
-        return Outcome.undelivered(Reason.PROCESS_FAILED, error);
+        return kind == FailureKind.PERMANENT
+                ? Outcome.failedPermanently(error)
+                : Outcome.undelivered(Reason.PROCESS_FAILED, error);
     }
 
     /**

@@ -10,5 +10,10 @@ public enum FailureKind {
      * The process's own code or data failed. Retried with exponential backoff, and parked after
      * {@code policy.retry.giveUpAfter}.
      */
-    PROCESS
+    PROCESS,
+    /**
+     * The process can never accept the message, as after a validation error. Parked at once as {@code PROCESS_FAILED}.
+     * With {@code afterCorrelation}, which parks nothing, the message is nacked.
+     */
+    PERMANENT
 }

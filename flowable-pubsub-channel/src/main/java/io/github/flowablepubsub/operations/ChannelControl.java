@@ -5,8 +5,8 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.store.ActionMapper;
-import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
@@ -45,14 +45,7 @@ final class ChannelControl {
         if (!channels.isDeployed(channel)) {
             throw notDeployed(channel);
         }
-        try {
-            writePause(channel, scope, action);
-        } catch (RuntimeException e) {
-            if (!DatabaseFailures.isDuplicateKey(e)) {
-                throw e;
-            }
-            writePause(channel, scope, action); // another operator inserted the row first
-        }
+        LostRaces.retry(() -> writePause(channel, scope, action)); // another operator may insert the row first
         log.warn(
                 "Channel {} paused ({}) by {}: {}",
                 channel,
@@ -62,8 +55,8 @@ final class ChannelControl {
         paused.refresh();
     }
 
-    private void writePause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
-        transactions.call(session -> {
+    private boolean writePause(ChannelId channel, ChannelPause.Scope scope, OperatorAction action) {
+        return transactions.call(session -> {
             if (session.actions().updatePause(channel, scope.name(), action.actor(), action.why()) == 0) {
                 session.actions().insertPause(channel, scope.name(), action.actor(), action.why());
             }

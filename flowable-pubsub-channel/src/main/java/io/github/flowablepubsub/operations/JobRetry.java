@@ -4,9 +4,9 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.AfterCommit;
-import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.support.Texts;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -14,8 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.flowable.common.engine.api.FlowableObjectNotFoundException;
-import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.util.CommandContextUtil;
@@ -89,9 +87,7 @@ final class JobRetry {
             return transactions.call(retry);
         } catch (RuntimeException e) {
             // Flowable inserts the executable job before it deletes the old one, so a lost race may be a duplicate key.
-            if (!(e instanceof FlowableOptimisticLockingException
-                    || e instanceof FlowableObjectNotFoundException
-                    || DatabaseFailures.isDuplicateKey(e))) {
+            if (!LostRaces.isLost(e)) {
                 throw e;
             }
             log.debug("The job executor or another operator moved job {} first", job, e);

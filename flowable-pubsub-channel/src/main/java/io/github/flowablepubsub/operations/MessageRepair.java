@@ -1,20 +1,19 @@
 package io.github.flowablepubsub.operations;
 
-import io.github.flowablepubsub.correlation.InstanceBusyException;
-import io.github.flowablepubsub.correlation.InstanceLocks;
 import com.google.common.base.Strings;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.correlation.NotReceivingException;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ErrorText;
-import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -31,6 +30,7 @@ import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Causes;
@@ -63,8 +63,6 @@ public final class MessageRepair {
      * The most attempts that may lose a race, as in the relay. A process step that itself violates a unique key looks
      * like a race, and must not be rerun endlessly.
      */
-    private static final int MAX_TRIES = 3;
-
     private static final Duration PAUSE = Duration.ofMillis(25);
 
     private static final int MAX_ERROR = 2000;
@@ -334,9 +332,7 @@ public final class MessageRepair {
             } catch (NotReceivingException e) {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
-                // A duplicate key is a race too: another node may create the lane's lock row concurrently.
-                boolean race = classifier.isWorthAnotherTry(failure) || DatabaseFailures.isDuplicateKey(failure);
-                if (!race || ++races == MAX_TRIES) {
+                if (!classifier.isWorthAnotherTry(failure, false) || ++races == LostRaces.MAX_TRIES) {
                     return failed(seen, failure);
                 }
             }
@@ -405,7 +401,7 @@ public final class MessageRepair {
     }
 
     private RepairResult failed(Seen seen, Throwable failure) {
-        if (classifier.kind(failure) != FailureKind.PROCESS) {
+        if (DatabaseFailures.isTransient(classifier.kind(failure))) {
             log.debug("An operator's change of row {} failed", seen.id(), failure);
             return new Busy(
                     seen.id(),

@@ -2,9 +2,10 @@ package io.github.flowablepubsub.retention;
 
 import com.google.common.base.Ticker;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.HookFailedException;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,22 +26,21 @@ final class ArchiveRetries {
 
     private static final Logger log = LoggerFactory.getLogger(Retention.class);
 
-    private static final Duration FIRST_DELAY = Duration.ofMinutes(1);
-    private static final Duration MAX_DELAY = Duration.ofHours(1);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMinutes(1), Duration.ofHours(1));
     private static final int MAX_REMEMBERED = 10_000;
 
     /** After this many failing messages in a row, the hook itself is assumed to be broken. */
     private static final int MAX_CONSECUTIVE_FAILURES = 10;
 
-    private record Backoff(Duration delay, long endNanos) {}
+    private record Wait(int retries, Duration delay, long endNanos) {}
 
     private final ChannelId channel;
     private final Ticker ticker;
-    private final Map<Long, Backoff> failedRows = CacheBuilder.newBuilder()
+    private final Map<Long, Wait> failedRows = CacheBuilder.newBuilder()
             .maximumSize(MAX_REMEMBERED)
-            .<Long, Backoff>build()
+            .<Long, Wait>build()
             .asMap();
-    private @Nullable Backoff channelBackoff;
+    private @Nullable Wait channelBackoff;
     private int consecutiveFailures;
 
     ArchiveRetries(ChannelId channel, Ticker ticker) {
@@ -60,9 +60,9 @@ final class ArchiveRetries {
      */
     int archive(List<Long> due, ToIntFunction<List<Long>> transaction) {
         List<Long> fresh = new ArrayList<>();
-        Map<Long, Backoff> retries = new HashMap<>();
+        Map<Long, Wait> retries = new HashMap<>();
         for (Long id : due) {
-            Backoff backoff = failedRows.get(id);
+            Wait backoff = failedRows.get(id);
             if (backoff == null && fresh.size() < Retention.BATCH) {
                 fresh.add(id);
             } else if (backoff != null && hasEnded(backoff)) {
@@ -72,7 +72,7 @@ final class ArchiveRetries {
         int rows = archiveOrSplit(fresh, transaction);
         // Retry the longest overdue first, or the same failing rows would use up every round.
         retries.entrySet().stream()
-                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Backoff::endNanos)))
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Wait::endNanos)))
                 .forEachOrdered(retry -> archiveOrSplit(List.of(retry.getKey()), transaction));
         return rows;
     }
@@ -89,7 +89,10 @@ final class ArchiveRetries {
             return rows;
         } catch (RuntimeException e) {
             log.debug("Can't archive rows {}", ids, e);
-            if (DatabaseFailures.isDatabasesFault(e)) {
+            boolean unavailable = HookFailedException.isCauseOf(e)
+                    ? DatabaseFailures.isTransient(DatabaseFailures.kind(e))
+                    : DatabaseFailures.isDatabasesFault(e);
+            if (unavailable) {
                 pauseChannel(e);
                 return 0;
             }
@@ -104,7 +107,7 @@ final class ArchiveRetries {
     }
 
     private void postpone(long id, RuntimeException failure) {
-        Backoff backoff = after(failedRows.get(id));
+        Wait backoff = after(failedRows.get(id));
         failedRows.put(id, backoff);
         log.warn(
                 "Can't archive row {} of channel {}: {}. It keeps its body and is retried in {}. Check the ArchiveHook;"
@@ -129,15 +132,13 @@ final class ArchiveRetries {
                 Causes.names(failure));
     }
 
-    private Backoff after(@Nullable Backoff previous) {
-        Duration delay = FIRST_DELAY;
-        if (previous != null) {
-            delay = Comparators.min(previous.delay().multipliedBy(2), MAX_DELAY);
-        }
-        return new Backoff(delay, ticker.read() + delay.toNanos());
+    private Wait after(@Nullable Wait previous) {
+        int retries = previous == null ? 0 : previous.retries() + 1;
+        Duration delay = BACKOFF.delay(retries);
+        return new Wait(retries, delay, ticker.read() + delay.toNanos());
     }
 
-    private boolean hasEnded(@Nullable Backoff backoff) {
+    private boolean hasEnded(@Nullable Wait backoff) {
         return backoff == null || ticker.read() - backoff.endNanos() >= 0;
     }
 }

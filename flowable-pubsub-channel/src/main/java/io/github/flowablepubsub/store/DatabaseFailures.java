@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.net.SocketException;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -20,11 +21,8 @@ public final class DatabaseFailures {
     /** SQLStates of a connection that could not be established. */
     private static final Set<String> NOT_CONNECTED = Set.of("08001", "08004");
 
-    /**
-     * Matches an empty SQLState, and those for a missing table, column or privilege (42), database (3D) or schema (3F),
-     * a refused login (28) and a failed connection (08).
-     */
-    private static final String DATABASES_FAULT = ".?|(42|3D|3F|28|08).*";
+    /** The codes with which MySQL rejects a value under a general SQLState: character set, truncation, check. */
+    private static final Set<Integer> MYSQL_BAD_VALUE = Set.of(1265, 1267, 1300, 1366, 3819, 3854, 3988);
 
     private static final int MAX_SUMMARY = 300;
 
@@ -37,18 +35,24 @@ public final class DatabaseFailures {
     }
 
     /**
-     * Classifies a failure by its innermost cause that is not of kind {@code PROCESS}. A failure that matches no
-     * {@link FailureRule}, or that {@link #mayBeTooLarge}, is {@code PROCESS}.
+     * Classifies a failure by its innermost cause that is not of kind {@code PROCESS}, unless any cause is
+     * {@code PERMANENT}. A failure that matches no {@link FailureRule}, or that {@link #mayBeTooLarge}, is
+     * {@code PROCESS}.
      */
     public static FailureKind kind(Throwable failure) {
-        FailureKind kind = FailureKind.PROCESS;
-        if (!mayBeTooLarge(failure)) {
-            for (Throwable link : Causes.chain(failure)) {
-                FailureKind found = kindOf(link);
-                kind = found == FailureKind.PROCESS ? kind : found;
-            }
+        List<FailureKind> kinds = Causes.chain(failure).stream()
+                .map(DatabaseFailures::kindOf)
+                .filter(kind -> kind != FailureKind.PROCESS)
+                .toList();
+        if (kinds.contains(FailureKind.PERMANENT)) {
+            return FailureKind.PERMANENT;
         }
-        return kind;
+        return kinds.isEmpty() || mayBeTooLarge(failure) ? FailureKind.PROCESS : kinds.get(kinds.size() - 1);
+    }
+
+    /** Returns whether a failure of this kind passes without a change to the message or the application. */
+    public static boolean isTransient(FailureKind kind) {
+        return kind == FailureKind.RACE || kind == FailureKind.INFRASTRUCTURE;
     }
 
     private static FailureKind kindOf(Throwable link) {
@@ -113,31 +117,39 @@ public final class DatabaseFailures {
     }
 
     /**
-     * Returns whether the database caused the failure rather than the message. This includes a missing table or
-     * privilege, a wrong database or login, and connection pool failures, which have no SQLState. Use it only for the
-     * plugin's own statements, whose SQL is known to be valid.
+     * Returns whether a statement failed because its transaction had already been aborted or ended. A step that
+     * swallows an SQL error, or outlasts a session timeout, causes that in the next statement.
      */
-    public static boolean isDatabasesFault(Throwable failure) {
-        return kind(failure) != FailureKind.PROCESS
+    public static boolean hasLostTransaction(Throwable failure) {
+        return breaksConnection(failure)
                 || Causes.chain(failure).stream()
                         .anyMatch(link ->
-                                link instanceof SQLException && state(link).matches(DATABASES_FAULT));
+                                link instanceof SQLException && state(link).matches("|(08|25P|57P).*|90007"));
     }
 
-    /** Whether the database cannot store a value, for example because of its character set or a check constraint. */
+    /**
+     * Returns whether the database is to blame for the failure of the plugin's own statement. It is, with any SQLState,
+     * unless it rejects the statement's data.
+     */
+    public static boolean isDatabasesFault(Throwable failure) {
+        FailureKind kind = kind(failure);
+        return kind == FailureKind.PROCESS
+                ? Causes.include(failure, SQLException.class) && !refusesValue(failure) && !isDuplicateKey(failure)
+                : isTransient(kind);
+    }
+
+    /** Whether the database cannot store a value, because of its type (22), a constraint (23) or its size (54). */
     public static boolean refusesValue(Throwable failure) {
-        return Causes.chain(failure).stream().anyMatch(link -> state(link).matches("2[23].*"))
-                && Causes.chain(failure).stream().noneMatch(DatabaseFailures::isUniqueViolation);
+        return !isDuplicateKey(failure)
+                && Causes.chain(failure).stream()
+                        .anyMatch(link -> state(link).matches("(22|23|54).*")
+                                || MYSQL_BAD_VALUE.contains(FailureRule.errorCode(link)));
     }
 
-    private static boolean isUniqueViolation(Throwable link) {
-        return state(link).equals("23505")
-                || (link instanceof SQLException sql && sql.getErrorCode() == MYSQL_DUPLICATE_ENTRY);
-    }
-
-    /** Whether a unique key was violated: SQLState 23505, and 23000 on databases that are less precise. */
+    /** Whether a unique key was violated. MariaDB and MySQL have one SQLState for all constraints, so their code decides. */
     public static boolean isDuplicateKey(Throwable failure) {
-        return Causes.chain(failure).stream().map(DatabaseFailures::state).anyMatch(Set.of("23505", "23000")::contains);
+        return Causes.chain(failure).stream()
+                .anyMatch(link -> state(link).equals("23505") || FailureRule.errorCode(link) == MYSQL_DUPLICATE_ENTRY);
     }
 
     /**

@@ -25,6 +25,12 @@ public final class DatabaseProbe {
     /** A probe that hangs on a dead connection is given up after this time, so that the next can take another. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /**
+     * The size from which a broken connection may mean that the statement was too large. The smallest packet limit in
+     * practice is 1 MB, and drivers may double each byte.
+     */
+    private static final int LARGE = 512 * 1024;
+
     private final InboxTransactions transactions;
     private final ThreadFactory threads = Threads.named("pubsub-probe");
 
@@ -33,6 +39,22 @@ public final class DatabaseProbe {
 
     public DatabaseProbe(InboxTransactions transactions) {
         this.transactions = transactions;
+    }
+
+    /**
+     * Decides whether a failure concerns the whole node, or only its message. The failure of the plugin's own statement
+     * concerns the node, unless the message's data may have caused it. Any other does only if the probe fails too.
+     * Call it outside a transaction.
+     *
+     * @param inApplication whether the application's code failed, or the writing of its changes
+     * @param bytes the size of the messages that the transaction was to insert
+     */
+    public boolean isOutage(Throwable failure, boolean inApplication, long bytes) {
+        boolean mayBeTheMessages = inApplication
+                || !DatabaseFailures.isDatabasesFault(failure)
+                || DatabaseFailures.isSessionTimeout(failure) // a slow bean has read the message
+                || (bytes >= LARGE && DatabaseFailures.breaksConnection(failure));
+        return !mayBeTheMessages || !succeeds();
     }
 
     /** Starts a probe or joins the running one, and returns its future, which fails if the write does. Never blocks. */

@@ -146,6 +146,23 @@ public final class InboxTransactions {
         return pooler.current();
     }
 
+    /** Returns false once a pooler has mixed up this node's prepared statements, and until the node restarts. */
+    boolean trustsCommits() {
+        return !pooler.wasSeen();
+    }
+
+    /** Runs a query after an unprepared rollback, so that it sees nothing of a transaction that a mixed-up commit left open. */
+    <T> T readCommittedOnly(Function<InboxSession, T> query) {
+        return execute(new InboxCommand<>(session -> {
+            try (Statement statement = session.getSqlSession().getConnection().createStatement()) {
+                statement.execute("rollback");
+            } catch (SQLException e) {
+                throw new IllegalStateException("Can't roll back", e);
+            }
+            return apply(query, session);
+        }));
+    }
+
     /** Returns false if the database can't be asked, so that the caller handles the original failure. */
     private boolean isConfirmed(Predicate<InboxSession> check) {
         try {

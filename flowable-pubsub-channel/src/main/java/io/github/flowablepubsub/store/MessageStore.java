@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.StoreHook;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,8 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
 /** Stores and deduplicates messages, and updates the keys of stored ones. Thread safe. */
@@ -120,7 +123,37 @@ public final class MessageStore {
     }
 
     public Deduplicated store(ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
-        return transactions.call(session -> store(session, channel, messages, policy));
+        AtomicBoolean commitsHooks = new AtomicBoolean();
+        try {
+            return transactions.call(session -> {
+                Deduplicated result = store(session, channel, messages, policy);
+                commitsHooks.set(!hooks.isEmpty() && !result.fresh().isEmpty());
+                return result;
+            });
+        } catch (RuntimeException e) {
+            // A hook's changes may be written only at the commit, as those of JPA are.
+            throw commitsHooks.get() ? new HookFailedException("StoreHook, or the commit of its changes,", e) : e;
+        }
+    }
+
+    /**
+     * Reads committed messages back if a pooler has ever mixed up this node's prepared statements. The driver's
+     * {@code COMMIT} may then have run as a {@code ROLLBACK}, without an error.
+     *
+     * @throws RuntimeException if a message has no row, or the database fails
+     */
+    public void confirm(ChannelId channel, List<NewMessage> committed) {
+        if (committed.isEmpty() || transactions.trustsCommits()) {
+            return;
+        }
+        Set<String> ids = ids(committed);
+        if (transactions
+                        .readCommittedOnly(session -> session.inbox().known(channel, ids))
+                        .size()
+                < ids.size()) {
+            throw new FlowableException(
+                    "Committed messages have no rows", new SQLException("The commit was lost", "26000"));
+        }
     }
 
     /** Stores the new messages of one channel and creates their lanes, within a running transaction. */

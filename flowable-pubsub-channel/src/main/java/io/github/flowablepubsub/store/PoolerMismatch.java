@@ -18,12 +18,21 @@ final class PoolerMismatch {
 
     private final LogLimit<String> lines = LogLimit.perMinute(1);
     private volatile long reportedUntil = System.nanoTime();
+    private volatile boolean seen;
+
+    /** Returns whether it has happened since this node started. */
+    boolean wasSeen() {
+        return seen;
+    }
 
     void failed(Throwable failure) {
         if (DatabaseFailures.losesPreparedStatements(failure)) {
+            seen = true;
             reportedUntil = System.nanoTime() + REPORTED_FOR.toNanos();
             if (lines.allows(DatabaseAdvice.PREPARED_STATEMENTS)) {
-                log.error("{}. Until then, a process step may run twice", DatabaseAdvice.PREPARED_STATEMENTS);
+                log.error(
+                        "{}. Until then, any write of the application may be lost, and a process step may run twice",
+                        DatabaseAdvice.PREPARED_STATEMENTS);
             }
         }
     }

@@ -8,12 +8,10 @@ import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
-import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
 import io.github.flowablepubsub.support.Causes;
-import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Consumes one subscription of a channel: the client library's subscribers receive messages, and the intake stores or
- * delivers them. A check every second verifies that Pub/Sub serves the streams, starts or restarts the subscribers, and
- * reports failures.
+ * delivers them. Every second, {@link #checkSubscriber} decides whether the consumer should pull, and starts, ends or
+ * supervises its {@link PullSession}. {@link ConsumerCondition} reports the result.
  */
 final class ChannelConsumer {
 
@@ -49,6 +47,9 @@ final class ChannelConsumer {
     private final IntakeContext context;
     private final PullContext pull;
     private final StreamFlowControl flow;
+    private final ConsumerCondition condition;
+    private final SubscriptionCheck check;
+    private final StallDetector stalls;
     private final SubscriptionOrdering ordering = new SubscriptionOrdering();
 
     private final AtomicInteger outstanding = new AtomicInteger();
@@ -61,18 +62,6 @@ final class ChannelConsumer {
      */
     private volatile Instant progress = Instant.now();
 
-    /**
-     * The consumer's state and when it was entered.
-     *
-     * @param error the current problem; null if there is none
-     */
-    private record Condition(State state, Instant since, @Nullable String error) {}
-
-    /**
-     * The consumer's current state. Written under the lock but read without it, so that a status query never blocks.
-     */
-    private volatile Condition condition = new Condition(State.CONNECTING, Instant.now(), null);
-
     /** The session that currently pulls messages; null while there is none. */
     private volatile @Nullable PullSession session;
 
@@ -83,12 +72,6 @@ final class ChannelConsumer {
 
     /** Set while the consumer waits for the database's probe, and then connects. */
     private final AtomicBoolean connecting = new AtomicBoolean();
-
-    private final LogLimit<String> reminders = LogLimit.perMinute(1);
-    private boolean failureReported;
-
-    private final SubscriptionCheck check;
-    private final StallDetector stalls;
 
     ChannelConsumer(
             RegisteredChannel channel,
@@ -103,6 +86,7 @@ final class ChannelConsumer {
         this.subscription = subscription;
         this.intake = intake;
         this.context = context;
+        this.condition = new ConsumerCondition(channel.id(), subscription, context.events());
         this.check = new SubscriptionCheck(subscription, pull.connections());
         this.stalls = new StallDetector(channel.id(), pull.maxSilence());
     }
@@ -116,7 +100,7 @@ final class ChannelConsumer {
 
     /** Checks the subscriber on a scheduler thread after the delay, unless the previous check has not ended. */
     void requestCheck(Duration delay) {
-        if (condition.state() != State.STOPPED && checking.compareAndSet(false, true)) {
+        if (!condition.isStopped() && checking.compareAndSet(false, true)) {
             try {
                 var unused = context.scheduler()
                         .schedule(Threads.surviving(this::runCheck), delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -129,9 +113,12 @@ final class ChannelConsumer {
 
     private void runCheck() {
         try {
-            if (condition.state() != State.STOPPED) {
+            if (!condition.isStopped()) {
+                tidyUp();
                 checkSubscriber();
             }
+        } catch (Throwable e) {
+            restart(Causes.root(e).toString());
         } finally {
             checking.set(false);
         }
@@ -142,42 +129,43 @@ final class ChannelConsumer {
         check.start(current);
     }
 
+    private RegisteredChannel deployed() {
+        return context.channels().find(channel.id()).orElse(channel);
+    }
+
+    private void tidyUp() {
+        if (check.isDue()) {
+            checkSubscription(deployed());
+        }
+        draining.removeIf(PullSession::stopIfDrained);
+        if (outstanding.get() == 0) {
+            flow.reset();
+        }
+    }
+
     private void checkSubscriber() {
-        try {
-            if (check.isDue()) {
-                checkSubscription(context.channels().find(channel.id()).orElse(channel));
-            }
-            draining.removeIf(PullSession::stopIfDrained);
-            PullSession current = session;
-            Throwable failure = current == null ? null : current.failure();
-            if (outstanding.get() == 0) {
-                flow.reset();
-            }
-            String pause = context.pauses().reason(channel.id());
-            String schemaOutage = context.channels()
-                    .find(channel.id())
-                    .map(context.reader().revisions()::outage)
-                    .orElse(null);
-            String databaseOutage = intake.databaseWaits.outage(deliveryThreads());
-            if (pause != null) {
-                pause(pause);
-            } else if (schemaOutage != null) {
-                stopPulling();
-                become(State.CONNECTING, Instant.now(), schemaOutage);
-            } else if (databaseOutage != null) {
-                stopPulling();
-                become(State.RESTARTING, Instant.now(), databaseOutage);
-            } else if (current == null) {
-                connectAfterProbe();
-            } else if (failure != null) {
-                throw failure;
-            } else if (!connection().equals(current.connection)) {
-                restart("its credentials have changed");
+        String pause = context.pauses().reason(channel.id());
+        String schemaOutage = context.reader().revisions().outage(deployed());
+        String databaseOutage = intake.databaseWaits.outage();
+        PullSession current = session;
+        if (pause != null) {
+            stopPulling();
+            condition.pause(pause);
+        } else if (schemaOutage != null) {
+            stopPulling();
+            condition.become(State.CONNECTING, Instant.now(), schemaOutage);
+        } else if (databaseOutage != null) {
+            stopPulling();
+            condition.become(State.RESTARTING, Instant.now(), databaseOutage);
+        } else if (current == null) {
+            connectAfterProbe();
+        } else {
+            String defect = defectOf(current);
+            if (defect == null) {
+                supervise(current.streams);
             } else {
-                follow(current);
+                restart(defect);
             }
-        } catch (Throwable e) {
-            restart(Causes.root(e).toString());
         }
     }
 
@@ -211,16 +199,13 @@ final class ChannelConsumer {
     }
 
     private synchronized void connect() throws IOException {
-        if (condition.state() == State.STOPPED
+        if (condition.isStopped()
                 || session != null
                 || Instant.now().isBefore(nextStart)
                 || context.pauses().reason(channel.id()) != null) {
             return; // stopped, paused or failed again since the caller's check
         }
-        if (condition.state() == State.PAUSED) {
-            log.info("Channel {} resumes consuming {}", channel.id(), subscription);
-            condition = new Condition(State.CONNECTING, Instant.now(), null);
-        }
+        condition.resume();
         intake.resume(this::restartAndNackAll);
         PullSession started = new PullSession(subscription, connection(), this::subscribersFor);
         session = started;
@@ -239,30 +224,12 @@ final class ChannelConsumer {
                 settings,
                 flow.clientLimits(),
                 List.of(pulling.streams, flow, ordering),
-                deliveryThreads());
+                intake.threads());
         return pull.subscribers().build(source, receivers);
     }
 
     private PubSubConnection connection() {
         return pull.connections().inbound(channel.id().key(), channel.config().connection());
-    }
-
-    /**
-     * Returns whether the streams may be replaced. On an old emulator, which answers no pings, they may not: it keeps
-     * sending messages to a closed stream.
-     */
-    private boolean canRenew(PullStreams current) {
-        return current.answersPings() || connection().emulatorHost() == null;
-    }
-
-    private int deliveryThreads() {
-        if (channel.config().policy().ack() == Ack.AFTER_STORE) {
-            return 0;
-        }
-        var consumer = channel.config().consumer();
-        int threads = pull.deliveryThreads() * consumer.parallelPullCount();
-        int cap = consumer.maxConcurrentDeliveries();
-        return cap == 0 ? threads : Math.min(threads, cap);
     }
 
     private void receive(PullSession from, NackedKeys nackedKeys, PubsubMessage message, AckReplyConsumer reply) {
@@ -271,6 +238,7 @@ final class ChannelConsumer {
         int size = message.getSerializedSize();
         OutstandingMessage received = new OutstandingMessage(
                 message,
+                Instant.now(),
                 stalls.watch(message, reply),
                 () -> answered(from, size),
                 new AtomicBoolean(),
@@ -285,23 +253,10 @@ final class ChannelConsumer {
         }
     }
 
-    /** Stops pulling. Outstanding messages are still stored, or held until the resume with {@code afterCorrelation}. */
-    private synchronized void pause(String why) {
-        if (condition.state() != State.PAUSED && condition.state() != State.STOPPED) {
-            stopPulling();
-            condition = new Condition(State.PAUSED, Instant.now(), null);
-            log.warn(
-                    "Channel {} pauses consuming {}: {}. Mind the subscription's retention",
-                    channel.id(),
-                    subscription,
-                    why);
-        }
-    }
-
     /** Ends the session's streams. Its outstanding messages keep their leases, and no further ones pile up. */
     private synchronized void stopPulling() {
         PullSession current = session;
-        if (current != null && condition.state() != State.STOPPED) {
+        if (current != null && !condition.isStopped()) {
             current.drain();
             draining.add(current);
             session = null;
@@ -326,36 +281,54 @@ final class ChannelConsumer {
                 && progress.plus(longest).isBefore(Instant.now());
     }
 
-    private void follow(PullSession pulling) {
-        PullStreams current = pulling.streams;
-        String dead = current.probe();
-        if (dead != null) {
-            pulling.retireConnection();
-            restart(dead);
-        } else if (hangs()) {
+    /** Returns why the session must be replaced, or null if it need not be. */
+    private @Nullable String defectOf(PullSession current) {
+        Throwable failure = current.failure();
+        if (failure != null) {
+            return Causes.root(failure).toString();
+        } else if (!connection().equals(current.connection)) {
+            return "its credentials have changed";
+        }
+        String deadConnection = current.streams.probe();
+        if (deadConnection != null) {
+            current.retireConnection();
+        }
+        return deadConnection;
+    }
+
+    /** Reports whether messages can flow through a running session. */
+    private void supervise(PullStreams streams) {
+        if (hangs()) {
             String error = outstanding
                     + " outstanding messages are neither stored nor nacked. The database, or a bean that the"
                     + " channel names, does not return. Look at thread pubsub-store-"
                     + channel.id().key();
-            become(State.CONNECTING, progress, error);
-        } else if (current.areServed()) {
-            become(State.RUNNING, Instant.now(), check.fatalFinding());
-            if (flow.isOutdated() && canRenew(current)) {
-                current.finish();
-            }
-            // With outstanding messages, a stream may be silent only because it has reached its flow control limit.
-            if (!pull.maxSilence().isZero() && outstanding.get() == 0 && canRenew(current)) {
-                current.renewSilent(pull.maxSilence(), stalls::renewing);
-            }
+            condition.become(State.CONNECTING, progress, error);
+        } else if (streams.areServed()) {
+            condition.become(State.RUNNING, Instant.now(), check.fatalFinding());
+            renewIfDue(streams);
         } else {
-            if (current.takeNotFound()) {
+            if (streams.takeNotFound()) {
                 // An emulator loses its subscriptions when it restarts.
                 pull.connections().autoCreate().subscription(subscription);
             }
-            String trouble = current.trouble();
+            String trouble = streams.trouble();
             if (trouble != null) {
-                become(State.CONNECTING, current.lastServed(), trouble);
+                condition.become(State.CONNECTING, streams.lastServed(), trouble);
             }
+        }
+    }
+
+    /** Replaces streams that are silent, or whose flow control limits are outdated. */
+    private void renewIfDue(PullStreams streams) {
+        if (!streams.answersPings() && connection().emulatorHost() != null) {
+            return; // an old emulator keeps sending messages to a closed stream
+        }
+        if (flow.isOutdated()) {
+            streams.finish();
+        } else if (!pull.maxSilence().isZero() && outstanding.get() == 0) {
+            // With outstanding messages, a stream may be silent only because it has reached its flow control limit.
+            streams.renewSilent(pull.maxSilence(), stalls::renewing);
         }
     }
 
@@ -370,39 +343,12 @@ final class ChannelConsumer {
             current.abandon();
         }
         session = null;
-        become(State.RESTARTING, Instant.now(), why);
+        condition.become(State.RESTARTING, Instant.now(), why);
     }
 
     private synchronized void restartAndNackAll() {
         draining.forEach(PullSession::abandon);
         restart("the database takes no messages");
-    }
-
-    private synchronized void become(State state, Instant since, @Nullable String error) {
-        Condition before = condition;
-        if (before.state() == State.STOPPED) {
-            return;
-        }
-        condition = new Condition(state, before.state() == state ? before.since() : since, error);
-        if (error == null) {
-            if (failureReported) {
-                failureReported = false;
-                reminders.reset();
-                log.info("Channel {} consumes {} again", channel.id(), subscription);
-                context.events().publish(new InboxEvent.ConsumerRecovered(channel.id(), subscription));
-            }
-        } else if (reminders.allows(subscription)) {
-            if (!failureReported) {
-                context.events().publish(new InboxEvent.ConsumerFailed(channel.id(), subscription, error));
-            }
-            failureReported = true;
-            log.warn(
-                    "Channel {} consumes nothing from {} since {}, and keeps retrying: {}",
-                    channel.id(),
-                    subscription,
-                    condition.since(),
-                    error);
-        }
     }
 
     /**
@@ -412,7 +358,7 @@ final class ChannelConsumer {
     void stop() {
         List<PullSession> sessions = new ArrayList<>();
         synchronized (this) {
-            condition = new Condition(State.STOPPED, Instant.now(), null);
+            condition.stop();
 
             sessions.addAll(draining);
             Optional.ofNullable(session).ifPresent(sessions::add);
@@ -430,7 +376,7 @@ final class ChannelConsumer {
     }
 
     ConsumerStatus status() {
-        Condition now = condition;
+        ConsumerCondition.Snapshot now = condition.current();
         return new ConsumerStatus(
                 channel.id(),
                 subscription,

@@ -157,8 +157,8 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
     private ChannelConsumer consumer(RegisteredChannel channel, String subscription) {
 
         MessageIntake intake = channel.config().policy().ack() == Ack.AFTER_STORE || direct == null
-                ? new StoreThenAck(channel.id(), context, relay)
-                : new DeliverThenAck(channel.id(), context, direct);
+                ? new StoreThenAck(channel, context, relay)
+                : new DeliverThenAck(channel, context, direct, pull.deliveryThreads());
         return new ChannelConsumer(channel, subscription, intake, context, pull);
     }
 

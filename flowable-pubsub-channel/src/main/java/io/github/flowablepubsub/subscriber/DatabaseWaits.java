@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the messages of one subscription while the database fails their work, in both ack modes. Each nack would use up
- * one of a message's delivery attempts in Pub/Sub, so the work is retried instead. After a timeout, a probe decides:
+ * Holds the messages of one subscription during a database outage, in both ack modes. Each nack would use up one of a
+ * message's delivery attempts in Pub/Sub, so the work is retried instead. After a timeout, a probe decides:
  *
  * <ul>
  *   <li>If the probe fails too, this node may be cut off. It nacks its messages once, so that other nodes can take them,
@@ -30,36 +32,28 @@ final class DatabaseWaits {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIntake.class);
 
-    private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    static final Backoff BACKOFF = new Backoff(Duration.ofMillis(500), 1.25, Duration.ofSeconds(5));
     private static final Duration UNTIL_NEXT_CHECK = Duration.ofMillis(100);
-
-    /**
-     * The latest failure of work that has failed for longer than the timeout.
-     *
-     * @param inProcess whether it occurred in a process, where it may concern only one message
-     */
-    private record Overdue(String error, boolean inProcess) {}
 
     private final ChannelId channel;
     private final IntakeContext context;
-    private final Map<Wait, Overdue> overdue = new ConcurrentHashMap<>();
+
+    /** The latest failure of each piece of work that has failed for longer than the timeout. */
+    private final Map<Wait, String> overdue = new ConcurrentHashMap<>();
+
     private final LogLimit<ChannelId> lines = LogLimit.perMinute(1);
+    private final LogLimit<ChannelId> linesOfMessages = LogLimit.perMinute(1);
 
     DatabaseWaits(ChannelId channel, IntakeContext context) {
         this.channel = channel;
         this.context = context;
     }
 
-    /**
-     * Returns why the subscription must not be pulled now, or null if it may be. Failures in processes count only if they
-     * occupy all threads, because until then other messages can still be delivered.
-     */
+    /** Returns why the subscription must not be pulled now, or null if it may be. */
     @Nullable
-    String outage(int threads) {
+    String outage() {
         return overdue.values().stream()
-                .filter(failure -> !failure.inProcess() || overdue.size() >= threads)
-                .map(failure -> "the database takes no messages: " + failure.error())
+                .map(error -> "the database takes no messages: " + error)
                 .findFirst()
                 .orElse(null);
     }
@@ -83,42 +77,64 @@ final class DatabaseWaits {
          *
          * @return false if the caller must give up, and nack all outstanding messages
          */
-        boolean retryAfter(Throwable failure, boolean inProcess) {
+        boolean retryAfter(Throwable failure) {
             String error = DatabaseFailures.summary(failure);
             if (lines.allows(channel)) {
                 log.warn(
                         "The database fails for messages of channel {}; they are held and retried: {}", channel, error);
             }
             log.debug("Failure of the database", failure);
-            if (wasOverdueAt(System.nanoTime())) {
+            if (isOverdue()) {
                 if (!context.probe().succeeds()) {
                     return false;
                 }
-                overdue.put(this, new Overdue(error, inProcess));
+                overdue.put(this, error);
             }
-            sleep(Comparators.max(MIN_BACKOFF, Comparators.min(elapsed().dividedBy(4), MAX_BACKOFF)));
+            sleep(BACKOFF.delayAfter(elapsed()), cancelled);
+            return true;
+        }
+
+        /**
+         * Pauses before the next try of a message whose failure concerns only itself. The consumer keeps pulling.
+         *
+         * @param error the failure as a row would store it
+         * @param threadNeeded whether other messages may be waiting for this thread
+         * @return false if the caller must nack the message, because the timeout has passed or its thread is needed
+         */
+        boolean retryAlone(@Nullable String error, BooleanSupplier threadNeeded) {
+            close();
+            BooleanSupplier over =
+                    () -> isOverdue() || (elapsed().compareTo(BACKOFF.initial()) > 0 && threadNeeded.getAsBoolean());
+            if (over.getAsBoolean()) {
+                return false;
+            }
+            if (linesOfMessages.allows(channel)) {
+                String shown = Reason.withoutPayload(Reason.INFRASTRUCTURE_FAILED.name(), error);
+                log.warn(
+                        "A message of channel {} failed, and is held and retried: {}", channel, Texts.printable(shown));
+            }
+            sleep(BACKOFF.delayAfter(elapsed()), () -> over.getAsBoolean() || cancelled.getAsBoolean());
             return true;
         }
 
         /** Pauses before the next try of work that waits for something other than the database, without a timeout. */
         void retryWithoutTimeout() {
             close();
-            sleep(MIN_BACKOFF);
+            sleep(BACKOFF.initial(), cancelled);
             since = System.nanoTime();
         }
 
-        /** Returns whether the work had failed for longer than the timeout at this {@code System.nanoTime()}. */
-        boolean wasOverdueAt(long time) {
-            return time - since > context.databaseTimeout().toNanos();
+        private boolean isOverdue() {
+            return elapsed().compareTo(context.databaseTimeout()) > 0;
         }
 
         private Duration elapsed() {
             return Duration.ofNanos(System.nanoTime() - since);
         }
 
-        private void sleep(Duration pause) {
+        private void sleep(Duration pause, BooleanSupplier until) {
             long end = System.nanoTime() + pause.toNanos();
-            while (end - System.nanoTime() > 0 && !cancelled.getAsBoolean()) {
+            while (end - System.nanoTime() > 0 && !until.getAsBoolean()) {
                 Uninterruptibles.sleepUninterruptibly(UNTIL_NEXT_CHECK);
             }
         }

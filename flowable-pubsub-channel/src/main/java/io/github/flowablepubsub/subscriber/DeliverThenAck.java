@@ -3,8 +3,8 @@ package io.github.flowablepubsub.subscriber;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.delivery.DirectDelivery.Result;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import java.util.HashSet;
 import java.util.List;
@@ -18,18 +18,25 @@ import java.util.concurrent.TimeUnit;
 final class DeliverThenAck extends MessageIntake {
 
     private final DirectDelivery delivery;
+    private final int threads;
 
     private volatile boolean stopping;
-
-    /** The {@code System.nanoTime()} of the last commit of a new message. */
-    private volatile long lastDelivery = System.nanoTime();
 
     /** The threads that work on a message. Guarded by this intake's lock, so that no interrupt hits a later task. */
     private final Set<Thread> busy = new HashSet<>();
 
-    DeliverThenAck(ChannelId channel, IntakeContext context, DirectDelivery delivery) {
-        super(channel, context);
+    DeliverThenAck(RegisteredChannel channel, IntakeContext context, DirectDelivery delivery, int threadsPerStream) {
+        super(channel.id(), context);
         this.delivery = delivery;
+        var consumer = channel.config().consumer();
+        int all = threadsPerStream * consumer.parallelPullCount();
+        int cap = consumer.maxConcurrentDeliveries();
+        this.threads = cap == 0 ? all : Math.min(all, cap);
+    }
+
+    @Override
+    int threads() {
+        return threads;
     }
 
     @Override
@@ -62,45 +69,49 @@ final class DeliverThenAck extends MessageIntake {
         if (current == null) {
             return true;
         }
-        Tried tried;
         try {
-            tried = deliverWithinMemory(current, received);
+            return answer(received, deliverWithinMemory(current, received), wait);
         } catch (SchemaUnavailableException e) {
             wait.retryWithoutTimeout();
             return false;
         } catch (RuntimeException | OutOfMemoryError e) {
-            return givesUp(wait, e, false);
+            return givesUp(wait, e);
         }
+    }
+
+    /** Acts on the result of a try. Returns false if the message needs another. */
+    private boolean answer(OutstandingMessage received, Tried tried, DatabaseWaits.Wait wait) {
         Result result = tried.result();
         if (result instanceof DirectDelivery.Committed done) {
-            received.ack();
+            ack(List.of(received), done.stored());
             committed(done.stored());
-            if (!done.stored().fresh().isEmpty()) {
-                lastDelivery = System.nanoTime();
-            }
-        } else if (result instanceof DirectDelivery.Rejected rejected) {
-            delivery.report(tried.row(), rejected);
+        } else if (result instanceof DirectDelivery.Outage outage) {
+            return givesUp(wait, outage.failure());
         } else if (result instanceof DirectDelivery.Paused) {
             context.pauses().awaitResume(channel, () -> isStopped(received));
             wait.retryWithoutTimeout();
             return false;
-        } else if (result instanceof DirectDelivery.DatabaseFailed failed) {
-            if (!wait.wasOverdueAt(lastDelivery)) {
-                return givesUp(wait, failed.failure(), failed.inProcess());
+        } else if (result instanceof DirectDelivery.Rejected rejected) {
+            if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED
+                    && wait.retryAlone(rejected.error(), this::allThreadsAreBusy)) {
+                return false;
             }
-            // The database takes other messages, so holding this one any longer would only block a thread.
-            delivery.report(tried.row(), failed.rejection());
+            delivery.report(tried.row(), rejected);
         }
         return true;
     }
 
     /** Pauses before the next try, or returns true after it has given up all outstanding messages. */
-    private boolean givesUp(DatabaseWaits.Wait wait, Throwable failure, boolean inProcess) {
-        if (wait.retryAfter(failure, inProcess)) {
+    private boolean givesUp(DatabaseWaits.Wait wait, Throwable failure) {
+        if (wait.retryAfter(failure)) {
             return false;
         }
         restartSubscriber();
         return true;
+    }
+
+    private synchronized boolean allThreadsAreBusy() {
+        return busy.size() >= threads;
     }
 
     private boolean isStopped(OutstandingMessage received) {

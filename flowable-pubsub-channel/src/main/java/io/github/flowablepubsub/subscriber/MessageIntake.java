@@ -50,6 +50,11 @@ abstract class MessageIntake {
      */
     abstract void add(OutstandingMessage received);
 
+    /** Returns how many threads of its own the subscriber needs for {@link #add}; 0 if that never blocks. */
+    int threads() {
+        return 0;
+    }
+
     /**
      * Prepares the intake for the messages of a new subscriber.
      *
@@ -80,6 +85,16 @@ abstract class MessageIntake {
         return messages.stream()
                 .map(received -> new Item(received, converter.convert(current, received)))
                 .toList();
+    }
+
+    /**
+     * Acks the messages of a committed transaction.
+     *
+     * @throws RuntimeException if the commit is in doubt; nothing is acked then
+     */
+    final void ack(List<OutstandingMessage> messages, MessageStore.Deduplicated result) {
+        context.store().confirm(channel, result.fresh());
+        messages.forEach(OutstandingMessage::ack);
     }
 
     /** Counts and reports messages that were committed and acked. */

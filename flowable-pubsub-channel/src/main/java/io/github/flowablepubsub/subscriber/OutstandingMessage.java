@@ -3,6 +3,7 @@ package io.github.flowablepubsub.subscriber;
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.pipeline.KeyReader;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 record OutstandingMessage(
         PubsubMessage message,
+        Instant arrival,
         AckReplyConsumer reply,
         Runnable onAnswer,
         AtomicBoolean answered,
@@ -44,7 +46,7 @@ record OutstandingMessage(
     }
 
     /**
-     * Returns whether an earlier message of the same ordering key was nacked. Call it once, in the order of receipt.
+     * Returns whether an earlier message of the same ordering key was nacked. Call it in the order of receipt.
      */
     boolean followsNacked() {
         return nackedKeys.isSuccessor(message);

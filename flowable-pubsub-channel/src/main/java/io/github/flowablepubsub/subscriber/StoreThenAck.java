@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.pipeline.KeyReader;
@@ -10,21 +10,20 @@ import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
-import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,18 +46,9 @@ final class StoreThenAck extends MessageIntake {
     /** The maximum size of a batch, well below what a database accepts in one statement by default (MariaDB: 16 MB). */
     private static final int MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
-    /**
-     * The batch size from which a broken connection may mean that the statement was too large. The smallest packet
-     * limit in practice is 1 MB, and drivers may double each byte.
-     */
-    private static final int LARGE = 512 * 1024;
-
-    /** The maximum number of tries for a batch that collides with another node storing one of its messages. */
-    private static final int MAX_COLLISIONS = 3;
-
     private static final int MAX_NAMED = 20;
 
-    private final LinkedBlockingQueue<OutstandingMessage> incoming = new LinkedBlockingQueue<>();
+    private final BlockingDeque<OutstandingMessage> incoming = new LinkedBlockingDeque<>();
     private final Consumer<Collection<Lane>> relay;
     private final ExecutorService thread;
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -73,19 +63,14 @@ final class StoreThenAck extends MessageIntake {
     /** The ids and sizes of messages that the inbox could not store since they were last logged. */
     private final Map<String, Integer> unstorable = new LinkedHashMap<>();
 
-    /**
-     * The lanes for which the application's {@code StoreHook} has failed in the current batch. Their later messages
-     * must not overtake the failed one.
-     */
-    private final Set<Lane> refusedByHook = new HashSet<>();
-
+    private final HookRefusals refusals;
     private final LogLimit<ChannelId> unstorableLines = LogLimit.perMinute(1);
-    private final LogLimit<ChannelId> hookLines = LogLimit.perMinute(1);
 
-    StoreThenAck(ChannelId channel, IntakeContext context, Consumer<Collection<Lane>> relay) {
-        super(channel, context);
+    StoreThenAck(RegisteredChannel channel, IntakeContext context, Consumer<Collection<Lane>> relay) {
+        super(channel.id(), context);
         this.relay = relay;
-        this.thread = Threads.onDemand("pubsub-store-" + channel.key(), 1);
+        this.refusals = new HookRefusals(channel, context.databaseTimeout());
+        this.thread = Threads.onDemand("pubsub-store-" + channel.id().key(), 1);
     }
 
     @Override
@@ -116,7 +101,7 @@ final class StoreThenAck extends MessageIntake {
             run();
         } finally {
             scheduled.set(false);
-            if (!incoming.isEmpty()) {
+            if (!incoming.isEmpty() || refusals.holdsAny()) {
                 schedule();
             }
         }
@@ -148,13 +133,14 @@ final class StoreThenAck extends MessageIntake {
     }
 
     private void nackAll() {
-        List<OutstandingMessage> left = new ArrayList<>();
+        List<OutstandingMessage> left = new ArrayList<>(refusals.release(true));
         incoming.drainTo(left);
         nackUnanswered(left);
     }
 
     private void run() {
         while (true) {
+            Lists.reverse(refusals.release(false)).forEach(incoming::addFirst);
             List<OutstandingMessage> batch = nextBatch();
             if (batch.isEmpty()) {
                 return;
@@ -170,7 +156,7 @@ final class StoreThenAck extends MessageIntake {
                         batch.size(),
                         e);
             } finally {
-                nackInOrder(batch);
+                nackInOrder(pending(batch));
             }
         }
     }
@@ -216,22 +202,25 @@ final class StoreThenAck extends MessageIntake {
      * which may have the same key. When it gives up, it nacks all outstanding messages and restarts the subscriber.
      */
     private void storeWithRetries(List<OutstandingMessage> batch) {
-        refusedByHook.clear();
         try (DatabaseWaits.Wait wait = databaseWaits.begin(() -> stopping)) {
             boolean finished = false;
             while (!finished) {
-                finished = storeOrWait(unanswered(batch), wait);
+                finished = storeOrWait(pending(batch), wait);
             }
         }
     }
 
-    private static List<OutstandingMessage> unanswered(List<OutstandingMessage> batch) {
-        return batch.stream().filter(received -> !received.answered().get()).toList();
+    /** Returns the messages of a batch that are not acked, nacked or held for a later batch. */
+    private List<OutstandingMessage> pending(List<OutstandingMessage> batch) {
+        return batch.stream()
+                .filter(received -> !received.answered().get() && !refusals.holds(received))
+                .toList();
     }
 
     /** Returns false if the messages need another try. Otherwise the caller nacks those that are left. */
     private boolean storeOrWait(List<OutstandingMessage> messages, DatabaseWaits.Wait wait) {
         RegisteredChannel current = context.channels().find(channel).orElse(null);
+        refusals.beginBatch();
         boolean givesUp;
         try {
             if (current != null && !messages.isEmpty()) {
@@ -242,7 +231,7 @@ final class StoreThenAck extends MessageIntake {
             wait.retryWithoutTimeout();
             givesUp = stopping;
         } catch (RuntimeException | OutOfMemoryError e) {
-            givesUp = stopping || !wait.retryAfter(e, false);
+            givesUp = stopping || !wait.retryAfter(e);
         }
         if (givesUp) {
             giveUp(messages);
@@ -254,7 +243,7 @@ final class StoreThenAck extends MessageIntake {
         log.warn(
                 "Channel {} can't store messages now; {} outstanding messages are nacked, Pub/Sub keeps them",
                 channel,
-                unanswered(messages).size() + incoming.size());
+                pending(messages).size() + incoming.size());
         nacking = true;
         restartSubscriber();
         nackUnanswered(messages);
@@ -287,44 +276,30 @@ final class StoreThenAck extends MessageIntake {
      * @throws RuntimeException if the database fails whatever the message
      */
     private void storeOrSplit(RegisteredChannel current, List<Item> all, boolean finalTry) {
-        List<Item> items = all.stream()
-                .filter(item -> !refusedByHook.contains(item.row().lane()))
-                .toList();
+        List<Item> items = all.stream().filter(refusals::admits).toList();
         if (items.isEmpty()) {
-            return; // the skipped messages are nacked at the end of the batch
+            return; // the others are held, or nacked at the end of the batch
         }
         try {
             commitAndAck(current, items);
         } catch (RuntimeException | Error e) {
-            if (isOutage(e, items)) {
+            boolean inHook = HookFailedException.isCauseOf(e);
+            long bytes =
+                    items.stream().mapToLong(item -> item.received().size()).sum();
+            if (context.probe().isOutage(e, inHook, bytes)) {
                 throw e;
             } else if (items.size() > 1) {
                 int half = items.size() / 2;
                 storeOrSplit(current, items.subList(0, half), false);
                 storeOrSplit(current, items.subList(half, items.size()), false);
-            } else if (HookFailedException.isCauseOf(e)) {
-                refusedByHook.add(items.get(0).row().lane());
-                reportHookFailure(items.get(0), e);
+            } else if (inHook) {
+                refusals.failed(items.get(0), e);
             } else if (finalTry) {
                 nackUnstorable(items.get(0).received(), e);
             } else {
                 storeOrSplit(current, List.of(forFinalTry(current, items.get(0), e)), true);
             }
         }
-    }
-
-    /**
-     * Returns whether a failure means that the database is unavailable. A statement that is too large also breaks the
-     * connection, so a probe distinguishes the two.
-     */
-    private boolean isOutage(Throwable failure, List<Item> items) {
-        if (HookFailedException.isCauseOf(failure)) {
-            return DatabaseFailures.kind(failure) != FailureKind.PROCESS
-                    || !context.probe().succeeds();
-        }
-        long bytes = items.stream().mapToLong(item -> item.received().size()).sum();
-        boolean tooLarge = bytes >= LARGE && DatabaseFailures.breaksConnection(failure);
-        return tooLarge ? !context.probe().succeeds() : DatabaseFailures.isDatabasesFault(failure);
     }
 
     /**
@@ -363,40 +338,11 @@ final class StoreThenAck extends MessageIntake {
         }
     }
 
-    /**
-     * Logs a {@code StoreHook} failure at most once a minute, because without a retry policy Pub/Sub redelivers the
-     * message at once.
-     */
-    private void reportHookFailure(Item item, Throwable failure) {
-        log.debug("Failure of the StoreHook", failure);
-        if (hookLines.allows(channel)) {
-            log.error(
-                    "The StoreHook failed for message {} of channel {}: {}. The message is nacked, and Pub/Sub"
-                            + " redelivers it. Fix the hook; its exception is logged at DEBUG",
-                    item.row().messageId(),
-                    channel,
-                    Causes.names(failure));
-        }
-    }
-
     private void commitAndAck(RegisteredChannel current, List<Item> items) {
-        Deduplicated result = commit(current, items.stream().map(Item::row).toList());
-        items.forEach(item -> item.received().ack());
+        List<NewMessage> rows = items.stream().map(Item::row).toList();
+        Deduplicated result = LostRaces.retry(() -> context.store().store(channel, rows, KeyReader.keyPolicy(current)));
+        ack(items.stream().map(Item::received).toList(), result);
         relay.accept(result.fresh().stream().map(NewMessage::lane).distinct().toList());
         committed(result);
-    }
-
-    private Deduplicated commit(RegisteredChannel current, List<NewMessage> rows) {
-
-        for (int collisions = 1; ; collisions++) {
-            try {
-                return context.store().store(channel, rows, KeyReader.keyPolicy(current));
-            } catch (RuntimeException e) {
-                boolean collision = DatabaseFailures.isDuplicateKey(e) || DatabaseFailures.kind(e) == FailureKind.RACE;
-                if (!collision || collisions >= MAX_COLLISIONS) {
-                    throw e;
-                }
-            }
-        }
     }
 }

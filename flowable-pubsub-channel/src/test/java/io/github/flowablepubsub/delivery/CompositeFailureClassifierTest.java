@@ -28,7 +28,7 @@ class CompositeFailureClassifierTest {
     void theAppsOpinionCounts() {
         CompositeFailureClassifier own = new CompositeFailureClassifier(failure -> FailureKind.INFRASTRUCTURE);
         assertThat(own.kind(process)).isEqualTo(FailureKind.INFRASTRUCTURE);
-        assertThat(own.isWorthAnotherTry(deadlock)).isFalse();
+        assertThat(own.isWorthAnotherTry(deadlock, true)).isFalse();
     }
 
     @Test
@@ -44,10 +44,26 @@ class CompositeFailureClassifierTest {
     void thePluginsOwnSignalsComeFirst() {
         CompositeFailureClassifier own = new CompositeFailureClassifier(failure -> FailureKind.PROCESS);
         assertThat(own.kind(new LostRaceException("gone"))).isEqualTo(FailureKind.RACE);
-        assertThat(own.isWorthAnotherTry(new LostRaceException("gone"))).isTrue();
-        assertThat(own.isWorthAnotherTry(new FlowableObjectNotFoundException("gone")))
+        assertThat(own.isWorthAnotherTry(new LostRaceException("gone"), true)).isTrue();
+        assertThat(own.isWorthAnotherTry(new FlowableObjectNotFoundException("gone"), true))
                 .isTrue();
-        assertThat(own.isWorthAnotherTry(process)).isFalse();
-        assertThat(standard.isWorthAnotherTry(deadlock)).isTrue();
+        assertThat(own.isWorthAnotherTry(process, true)).isFalse();
+        assertThat(standard.isWorthAnotherTry(deadlock, true)).isTrue();
+    }
+
+    @Test
+    void aDuplicateKeyIsARaceOnlyInThePluginsOwnStatements() {
+        Exception duplicate = new SQLException("duplicate", "23505");
+
+        assertThat(standard.isWorthAnotherTry(duplicate, false)).isTrue();
+        assertThat(standard.isWorthAnotherTry(duplicate, true)).isFalse();
+    }
+
+    @Test
+    void aPermanentFailureGetsNoOtherTry() {
+        CompositeFailureClassifier own = new CompositeFailureClassifier(failure -> FailureKind.PERMANENT);
+
+        assertThat(own.isWorthAnotherTry(new FlowableObjectNotFoundException("no such customer"), true))
+                .isFalse();
     }
 }

@@ -25,6 +25,7 @@ import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.job.api.FlowableUnrecoverableJobException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -181,6 +182,26 @@ class FailuresTest {
                 .isEqualTo(1);
     }
 
+    /** Also if its cause would be retried without a limit. */
+    @Test
+    void anUnrecoverableFailureIsParkedAtOnce_andFreesItsKey() {
+        work.fail("v1", 1, () -> new FlowableUnrecoverableJobException("invalid", new SQLTransientException()));
+        String instance = lab.startOrder("arbeiten", "v1");
+
+        String invalid = lab.publish("geduldig", Models.completion("v1", 1));
+        Lab.eventually("finished", () -> !lab.inbox
+                .rows("STATE_ <> 'OPEN' and MESSAGE_ID_ = '" + invalid + "'")
+                .isEmpty());
+
+        assertThat(state(invalid)).isEqualTo("PARKED");
+        InboxTable.Row row = lab.inbox.messageInState(invalid, "PARKED");
+        assertThat(row.reason()).isEqualTo("PROCESS_FAILED");
+        assertThat(row.error()).contains("Not retried", "FlowableUnrecoverableJobException");
+        assertThat(work.runs("v1")).isEqualTo(1);
+        lab.inbox.messageInState(lab.publish("geduldig", Models.completion("v1", 2)), "DONE");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+    }
+
     @Test
     void aSecondReceiverThatFailsLeavesTheFirstUnmoved() {
         work.fail("p4", 1, () -> new IllegalStateException("erst einmal nicht"));
@@ -246,6 +267,9 @@ class FailuresTest {
             if (hasCause(failure, IllegalArgumentException.class)) {
                 throw new IllegalStateException("selbst kaputt");
             }
+            if (hasCause(failure, ArithmeticException.class)) {
+                return FailureKind.PERMANENT;
+            }
             return hasCause(failure, IllegalStateException.class) ? FailureKind.INFRASTRUCTURE : null;
         };
         try (Lab other = Lab.start(database, Map.of("arbeit", work), settings -> settings.setFailureClassifier(own))) {
@@ -259,6 +283,11 @@ class FailuresTest {
             assertThat(other.inbox.messageInState(service, "DONE").attempts()).isEqualTo(5);
             assertThat(other.inbox.messageInState(failing, "PARKED").reason()).isEqualTo("PROCESS_FAILED");
             assertThat(asked.get()).isGreaterThanOrEqualTo(5);
+
+            work.fail("k3", Integer.MAX_VALUE, ArithmeticException::new);
+            other.channel("geduldig", "{" + QUICK.formatted("") + "}").startOrder("arbeiten", "k3");
+            other.inbox.messageInState(other.publish("geduldig", Models.completion("k3", 1)), "PARKED");
+            assertThat(work.runs("k3")).isEqualTo(1);
         }
     }
 

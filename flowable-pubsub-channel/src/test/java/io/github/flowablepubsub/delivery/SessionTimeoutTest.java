@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +68,27 @@ class SessionTimeoutTest {
             lab.inbox.messageInState(id, "DONE");
             assertThat(lab.tasks(instance)).isEqualTo(1);
             assertThat(second == null || second.pubsub.relayFailure().isEmpty()).isTrue();
+        }
+    }
+
+    /** Flowable's upgrade adds a column while this node runs. Its prepared queries then fail once with 0A000. */
+    @Test
+    @Tag("once")
+    void aNewColumnInFlowablesTablesParksNoMessage() {
+        try (Lab lab = Lab.start(TestDatabase.POSTGRES)) {
+            lab.channel("orders", "{\"retry\": {\"initialDelay\": \"PT0.05S\"}}");
+            lab.node.deployProcess(Models.chain("order", Models.catchEvent("wait"), Models.userTask("billed")));
+            IntStream.range(0, 40).forEach(i -> lab.startOrder("order", "A-" + i));
+            for (int i = 0; i < 30; i++) {
+                lab.inbox.messageInState(lab.publish("orders", Models.completion("A-" + i, 1)), "DONE");
+            }
+
+            lab.database.update("alter table ACT_RU_EVENT_SUBSCR add column NEW_ varchar(10)");
+            lab.database.update("alter table ACT_RU_EXECUTION add column NEW_ varchar(10)");
+            IntStream.range(30, 40).forEach(i -> lab.publish("orders", Models.completion("A-" + i, 1)));
+
+            Lab.eventually("all finished", () -> lab.database.rows("DONE") + lab.database.rows("PARKED") == 40);
+            assertThat(lab.database.rows("PARKED")).isZero();
         }
     }
 

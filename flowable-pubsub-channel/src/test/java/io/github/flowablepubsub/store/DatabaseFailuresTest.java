@@ -35,11 +35,21 @@ class DatabaseFailuresTest {
                 "40P01, true",
                 "22001, false",
                 "23505, false",
-                "XX000, false"
+                "54000, false",
+                "XX000, true",
+                "0A000, true",
+                "HY000, true"
             })
     void whetherItIsTheDatabase(String state, boolean away) {
         assertThat(DatabaseFailures.isDatabasesFault(wrapped(new SQLException("x", state))))
                 .isEqualTo(away);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1366, false", "3819, false", "9001, true"})
+    void mySqlRejectsSomeValuesUnderItsGeneralState(int code, boolean databasesFault) {
+        assertThat(DatabaseFailures.isDatabasesFault(wrapped(new SQLException("x", "HY000", code))))
+                .isEqualTo(databasesFault);
     }
 
     @Test
@@ -54,8 +64,10 @@ class DatabaseFailuresTest {
     void onlyAViolatedUniqueKeyIsADuplicateKey() {
         assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("x", "23505"))))
                 .isTrue();
-        assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("x", "23000"))))
+        assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("x", "23000", 1062))))
                 .isTrue();
+        assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("a foreign key", "23000", 1452))))
+                .isFalse();
         assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("x", "23502"))))
                 .isFalse();
         assertThat(DatabaseFailures.isDuplicateKey(wrapped(new SQLException("x"))))

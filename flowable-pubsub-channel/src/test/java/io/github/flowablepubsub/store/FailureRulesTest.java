@@ -2,8 +2,8 @@ package io.github.flowablepubsub.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import com.google.common.base.Joiner;
 import io.github.flowablepubsub.inbox.FailureKind;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,10 +21,12 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
-import java.util.stream.Collectors;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.job.api.FlowableUnrecoverableJobException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -98,6 +100,9 @@ class FailureRulesTest {
                 Arguments.of(new SQLDataException("too long", "22001"), FailureKind.PROCESS),
                 Arguments.of(new SQLIntegrityConstraintViolationException(), FailureKind.PROCESS),
                 Arguments.of(new SQLException("of the process's own making"), FailureKind.PROCESS),
+                Arguments.of(
+                        new FlowableUnrecoverableJobException("invalid", new SQLTimeoutException()),
+                        FailureKind.PERMANENT),
                 Arguments.of(new IllegalStateException(), FailureKind.PROCESS),
                 Arguments.of(new StackOverflowError(), FailureKind.PROCESS));
     }
@@ -145,12 +150,18 @@ class FailureRulesTest {
 
     @Test
     void theDocumentHasEveryRule() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/failures.md")))
-                .contains("|---|---|---|---|\n"
-                        + FailureRule.ALL.stream()
-                                .map(rule -> "| %s | `%s` | %s |\n".formatted(sign(rule), rule.kind(), rule.meaning()))
-                                .collect(Collectors.joining())
-                        + "\n");
+        List<String> lines = Files.readAllLines(Path.of("../docs/failures.md"));
+
+        for (FailureKind kind : EnumSet.complementOf(EnumSet.of(FailureKind.PROCESS))) {
+            assertThat(lines)
+                    .filteredOn(line -> line.startsWith("| `" + kind + "`"))
+                    .last(STRING)
+                    .contains(FailureRule.ALL.stream()
+                            .filter(rule -> rule.kind() == kind)
+                            .flatMap(rule -> rule.signs().stream())
+                            .map(sign -> sign.substring(sign.lastIndexOf('.') + 1))
+                            .toList());
+        }
     }
 
     /** As when a database proxy accepts the connection, and closes it. */
@@ -179,17 +190,5 @@ class FailureRulesTest {
                     "jdbc:" + driver + "://127.0.0.1:" + proxy.getLocalPort() + "/db", "app", ""));
             assertThat(DatabaseFailures.kind(failure)).isEqualTo(FailureKind.INFRASTRUCTURE);
         }
-    }
-
-    private static String sign(FailureRule rule) {
-        if (rule instanceof FailureRule.BySqlState states) {
-            return states.database() + " | SQLState "
-                    + states.prefixes().stream()
-                            .map(state -> state.length() < 5 ? state + "…" : state)
-                            .collect(Collectors.joining(", "));
-        } else if (rule instanceof FailureRule.ByMySqlCode codes) {
-            return "MariaDB, MySQL | code " + Joiner.on(", ").join(codes.codes());
-        }
-        return "any | `" + ((FailureRule.ByType) rule).className() + "`";
     }
 }

@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.subscriber;
 
 import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.Lab;
@@ -17,6 +19,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,11 +46,13 @@ class PartialOutageTest {
     private final LogLines log = new LogLines();
     private volatile InterceptedDataSource.Interceptor fault = call -> {};
     private volatile JavaDelegate step = execution -> {};
+    private volatile StoreHook hook = StoreHook.NONE;
 
     private final Node node = Node.start(
             database,
             Node.settings(server.endpoint())
                     .setDatabasePatience(Duration.ofMillis(300))
+                    .setStoreHooks(List.of((messages, connection) -> hook.storing(messages, connection)))
                     .setSweepInterval(Duration.ofMillis(100)),
             engine -> {
                 engine.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> fault.on(call)));
@@ -89,11 +94,6 @@ class PartialOutageTest {
         soon().until(() -> consumer().state() == ConsumerStatus.State.RUNNING);
     }
 
-    private void startAndPublish(String order) {
-        node.engine.getRuntimeService().startProcessInstanceByKey("order", Map.of("auftragId", order));
-        server.publish("orders", Models.completion(order, 1));
-    }
-
     private void startOrders() {
         IntStream.range(0, 5).forEach(i -> node.engine
                 .getRuntimeService()
@@ -118,30 +118,31 @@ class PartialOutageTest {
 
     @ParameterizedTest
     @CsvSource({
-        "afterStore, into flw_pubsub_inbox",
-        "afterCorrelation, into flw_pubsub_inbox",
-        "afterCorrelation, into act_ru_task"
+        "afterStore, into flw_pubsub_inbox, 53100",
+        "afterCorrelation, into flw_pubsub_inbox, 53100",
+        "afterStore, into flw_pubsub_inbox, ZZ999",
+        "afterCorrelation, update flw_pubsub_inbox, ZZ999"
     })
-    void pullingStopsUntilTheWorkItselfSucceeds(String ack, String failing) {
+    void pullingStopsUntilTheWorkItselfSucceeds(String ack, String failing, String sqlState) {
         deploy(ack);
         startOrders();
-        refuse(failing, new SQLException("No space left on device", "53100"));
-
+        refuse(failing, new SQLException("The plugin's own statement fails", sqlState));
         publishOrders();
 
         soon().until(() -> !consumer().isUp() && server.stats(SUB).openStreams() == 0);
         soon().during(Duration.ofSeconds(5)).until(() -> server.stats(SUB).openStreams() == 0);
-        assertThat(consumer().error()).contains("53100");
+        assertThat(consumer().error()).contains(sqlState);
         assertThat(server.stats(SUB).nacks()).isZero();
         assertRecovers();
     }
 
-    @Test
-    void afterCorrelationNacksEachMessageOnceInAnOutage() {
-        deploy("afterCorrelation");
+    /** HY000 with code 9001 is what ProxySQL answers when it reaches no server. */
+    @ParameterizedTest
+    @CsvSource({"afterCorrelation, 08006, 0", "afterStore, HY000, 9001"})
+    void eachMessageIsNackedOnceInAnOutage(String ack, String sqlState, int code) {
+        deploy(ack);
         startOrders();
-        refuse("flw_pubsub", new SQLException("gone", "08006"));
-
+        refuse("flw_pubsub", new SQLException("gone", sqlState, code));
         publishOrders();
 
         soon().until(() -> !consumer().isUp() && server.stats(SUB).openStreams() == 0);
@@ -149,22 +150,48 @@ class PartialOutageTest {
         assertRecovers();
     }
 
+    /** The step's exception does not show the outage, but the probe does. */
     @Test
-    void aStepWhoseDatabaseFailsForOneOrderStopsNoOther() {
+    void aStepThatFailsInAnOutageIsNotBlamed() {
         deploy("afterCorrelation");
+        startOrders();
         step = execution -> {
-            if (execution.getVariable("auftragId").equals("locked")) {
-                throw new IllegalStateException(new SQLException("lock timeout", "55P03"));
-            }
+            refuse("into flw_pubsub_lane", new SQLException("gone", "ZZ999"));
+            throw new IllegalStateException("can't bill");
         };
+        publishOrders();
 
-        startAndPublish("locked");
-        soon().during(Duration.ofSeconds(3)).until(() -> server.stats(SUB).nacks() == 0);
-        startAndPublish("free");
+        soon().until(() -> !consumer().isUp() && server.stats(SUB).openStreams() == 0);
 
-        soon().until(() -> database.rows("DONE") == 1);
-        soon().until(() -> server.stats(SUB).nacks() == 1);
-        assertThat(server.unacked("dead-sub")).isZero();
+        assertThat(log.all()).noneMatch(line -> line.contains("PROCESS_FAILED"));
+        step = execution -> {};
+        assertRecovers();
+    }
+
+    /** No other message is delivered meanwhile, and the probe works. */
+    @ParameterizedTest
+    @CsvSource({"afterCorrelation, step", "afterCorrelation, changes", "afterStore, hook"})
+    void aMessageThatKeepsFailingInTheApplicationIsNackedAfterThePatience(String ack, String where) {
+        deploy(ack);
+        startOrders();
+        SQLException timeout = new SQLException("lock timeout", "55P03");
+        switch (where) {
+            case "step" ->
+                step = execution -> {
+                    throw new IllegalStateException(timeout);
+                };
+            case "hook" ->
+                hook = (messages, connection) -> {
+                    throw timeout;
+                };
+            default -> refuse("into act_ru_task", timeout);
+        }
+
+        server.publish("orders", Models.completion("A-0", 1).getBytes(UTF_8), Map.of(), "A-0");
+
+        soon().until(() -> server.stats(SUB).nacks() >= 2);
+        assertThat(consumer().isUp()).isTrue();
+        assertThat(server.stats(SUB).streamsOpened()).isEqualTo(1);
     }
 
     @Test

@@ -1,0 +1,102 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.delivery.InboxDelivery.Next;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.RowChange;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the outcome of a rolled-back delivery to its row, in a transaction of its own. That also works if the channel
+ * was paused meanwhile. In an outage it fails, so the message is not blamed. Thread safe.
+ */
+final class FailureRecorder {
+
+    private static final Logger log = LoggerFactory.getLogger(InboxDelivery.class);
+
+    /** How long the node that marked a row {@code IN_WORK} has to record its failure, before it is presumed dead. */
+    private static final Duration UNTIL_RECORDED = Duration.ofSeconds(1);
+
+    /** How often to try locking the lane. Another node may hold the lock briefly, only to find the row marked. */
+    private static final int LOCK_TRIES = 5;
+
+    private static final Outcome NODE_DIED = Outcome.undelivered(
+            Reason.IN_WORK,
+            "The node died, or lost the database, while the process was at work" + Reason.MESSAGES + "none");
+
+    private final DeliveryContext context;
+
+    /**
+     * The outcomes of rows whose delivery the database has timed out on this node, by row id. Such a timeout releases the
+     * lane while the step still runs, which looks like a crash when it happens to another node.
+     */
+    private final Cache<Long, Outcome> timedOut = CacheBuilder.newBuilder()
+            .maximumSize(10_000)
+            .expireAfterWrite(Duration.ofHours(1))
+            .build();
+
+    FailureRecorder(DeliveryContext context) {
+        this.context = context;
+    }
+
+    Next recordFailure(LaneVisit visit, DeliveryAttempt attempt, Throwable failure) {
+        InboxRow row = attempt.message().row();
+        Outcome outcome = attempt.outcomeOf(failure);
+        if (DatabaseFailures.isSessionTimeout(failure)) {
+            // Log it here, because another node may have changed the row, and then nothing is recorded.
+            log.warn("A delivery timed out ({}): {}", row.describe(), DatabaseFailures.summary(failure));
+            timedOut.put(row.id(), outcome);
+        }
+        return write(visit, row, outcome);
+    }
+
+    /** Records the end of a delivery that has left its row marked {@code IN_WORK}, and its lane unlocked. */
+    Next recordAbandoned(LaneVisit visit, InboxRow row) {
+        Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
+        return write(visit, row, Objects.requireNonNullElse(timedOut.getIfPresent(row.id()), NODE_DIED));
+    }
+
+    /** Writes nothing if the lane stays locked. */
+    private Next write(LaneVisit visit, InboxRow row, Outcome outcome) {
+        for (int tries = 1; ; tries++) {
+            DeliveryAttempt recording = visit.newAttempt(context);
+            Optional<Next> next = recording.inTransaction(
+                    visit.mark(),
+                    session -> visit.lock(session)
+                            ? Optional.of(writeIfUnchanged(session, recording, row, outcome))
+                            : Optional.empty());
+            if (next.isPresent() || tries == LOCK_TRIES) {
+                return next.orElse(Next.in(InboxDelivery.LOCKED_ELSEWHERE));
+            }
+            Uninterruptibles.sleepUninterruptibly(InboxDelivery.LOCKED_ELSEWHERE);
+        }
+    }
+
+    private Next writeIfUnchanged(InboxSession session, DeliveryAttempt recording, InboxRow row, Outcome outcome) {
+        InboxRow current = session.inbox().openRow(row.lane().channel(), row.orderKey(), row.id());
+        if (current == null || !isUnchanged(row, current)) {
+            return Next.AGAIN;
+        }
+        RowChange change = recording.begin(current).decide(session, outcome);
+        if (outcome.equals(timedOut.getIfPresent(row.id()))) {
+            change = change.failingSince(null); // withdraws another node's verdict of a crash
+        }
+        return Next.afterChange(current, recording.write(session, change).change());
+    }
+
+    /** Returns whether a row is as it was read, and still has the {@code IN_WORK} mark if it had that. */
+    private static boolean isUnchanged(InboxRow read, InboxRow current) {
+        return current.seen().equals(read.seen())
+                && (read.reason() != Reason.IN_WORK || current.reason() == Reason.IN_WORK);
+    }
+}

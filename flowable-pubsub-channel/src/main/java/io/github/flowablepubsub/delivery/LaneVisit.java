@@ -1,0 +1,22 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.InboxSession;
+
+/** What the transactions of one visit to a lane share. */
+record LaneVisit(RegisteredChannel channel, Lane lane, BodyReservation memory, InWorkMark mark) {
+
+    DeliveryAttempt newAttempt(DeliveryContext context) {
+        return new DeliveryAttempt(context, channel, memory, false);
+    }
+
+    /** Locks the lane, and removes the mark of an earlier attempt. Returns false if another transaction has the lane. */
+    boolean lock(InboxSession session) {
+        boolean locked = session.lock(lane);
+        if (locked) {
+            mark.remove(session);
+        }
+        return locked;
+    }
+}

@@ -1,0 +1,93 @@
+package io.github.flowablepubsub.subscriber;
+
+import io.github.flowablepubsub.events.EventPublisher;
+import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
+import io.github.flowablepubsub.support.LogLimit;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of one consumer. It logs and publishes failures and recoveries. Reading it never blocks. Thread safe. */
+final class ConsumerCondition {
+
+    private static final Logger log = LoggerFactory.getLogger(ChannelConsumer.class);
+
+    /**
+     * A state and when it was entered.
+     *
+     * @param error the current problem; null if there is none
+     */
+    record Snapshot(State state, Instant since, @Nullable String error) {}
+
+    private final ChannelId channel;
+    private final String subscription;
+    private final EventPublisher events;
+    private final LogLimit<String> reminders = LogLimit.perMinute(1);
+    private volatile Snapshot current = new Snapshot(State.CONNECTING, Instant.now(), null);
+    private boolean failureReported;
+
+    ConsumerCondition(ChannelId channel, String subscription, EventPublisher events) {
+        this.channel = channel;
+        this.subscription = subscription;
+        this.events = events;
+    }
+
+    Snapshot current() {
+        return current;
+    }
+
+    boolean isStopped() {
+        return current.state() == State.STOPPED;
+    }
+
+    /** Enters the final state. */
+    synchronized void stop() {
+        current = new Snapshot(State.STOPPED, Instant.now(), null);
+    }
+
+    synchronized void pause(String why) {
+        if (current.state() != State.PAUSED && !isStopped()) {
+            current = new Snapshot(State.PAUSED, Instant.now(), null);
+            log.warn(
+                    "Channel {} pauses consuming {}: {}. Mind the subscription's retention",
+                    channel,
+                    subscription,
+                    why);
+        }
+    }
+
+    synchronized void resume() {
+        if (current.state() == State.PAUSED) {
+            current = new Snapshot(State.CONNECTING, Instant.now(), null);
+            log.info("Channel {} resumes consuming {}", channel, subscription);
+        }
+    }
+
+    /** Enters a state, or stays in it with another error. A lasting error is logged once a minute. */
+    synchronized void become(State state, Instant since, @Nullable String error) {
+        if (isStopped()) {
+            return;
+        }
+        current = new Snapshot(state, current.state() == state ? current.since() : since, error);
+        if (error == null && failureReported) {
+            failureReported = false;
+            reminders.reset();
+            log.info("Channel {} consumes {} again", channel, subscription);
+            events.publish(new InboxEvent.ConsumerRecovered(channel, subscription));
+        } else if (error != null && reminders.allows(subscription)) {
+            if (!failureReported) {
+                events.publish(new InboxEvent.ConsumerFailed(channel, subscription, error));
+            }
+            failureReported = true;
+            log.warn(
+                    "Channel {} consumes nothing from {} since {}, and keeps retrying: {}",
+                    channel,
+                    subscription,
+                    current.since(),
+                    error);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.github.flowablepubsub.subscriber;
+
+import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.subscriber.MessageIntake.Item;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.LogLimit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the messages for which the application's {@code StoreHook} has failed out of the way of other keys. After a
+ * transient failure, such as a timeout, a message is held here and queued again later, until the database timeout has
+ * passed. Otherwise the caller nacks it. Later messages of its lane share its fate, so that they do not overtake it.
+ * Thread safe.
+ */
+final class HookRefusals {
+
+    private static final Logger log = LoggerFactory.getLogger(StoreThenAck.class);
+
+    /** Bounds the work of a retry, which takes about two transactions for each failing message. */
+    private static final int MAX_HELD = 100;
+
+    private final ChannelId channel;
+    private final ConsumerSettings flowControl;
+    private final Duration timeout;
+    private final LogLimit<ChannelId> lines = LogLimit.perMinute(1);
+    private final List<OutstandingMessage> held = new ArrayList<>();
+    private final Set<Lane> heldLanes = new HashSet<>();
+
+    /** The lanes with a message of the current batch that is to be nacked. */
+    private final Set<Lane> refusedLanes = new HashSet<>();
+
+    private Instant retryAt = Instant.MIN;
+
+    /** Whether the messages that were released last, with their successors, had taken up too much room. */
+    private boolean wasFull;
+
+    HookRefusals(RegisteredChannel channel, Duration timeout) {
+        this.channel = channel.id();
+        this.flowControl = channel.config().consumer();
+        this.timeout = timeout;
+    }
+
+    /** Records the failure of one message. */
+    synchronized void failed(Item item, Throwable failure) {
+        Instant now = Instant.now();
+        Instant arrival = item.received().arrival();
+        if (held.isEmpty()) {
+            retryAt = now.plus(DatabaseWaits.BACKOFF.delayAfter(Duration.between(arrival, now)));
+        }
+        boolean holds = DatabaseFailures.isTransient(DatabaseFailures.kind(failure))
+                && Comparators.max(now, retryAt).isBefore(arrival.plus(timeout))
+                && !wasFull
+                && !isFull();
+        (holds ? heldLanes : refusedLanes).add(item.row().lane());
+        var unused = admits(item);
+        log.debug("Failure of the StoreHook", failure);
+        if (lines.allows(channel)) { // without a retry policy, Pub/Sub redelivers the message at once
+            log.error(
+                    "The StoreHook failed for message {} of channel {}: {}. The message is {}. Fix the hook; its"
+                            + " exception is logged at DEBUG",
+                    item.row().messageId(),
+                    channel,
+                    Causes.names(failure),
+                    holds
+                            ? "retried, and nacked after " + DurationText.of(timeout)
+                            : "nacked, and Pub/Sub redelivers it");
+        }
+    }
+
+    /** Held messages get about half of the flow control, so that others keep arriving. */
+    private boolean isFull() {
+        long bytes = held.stream().mapToLong(OutstandingMessage::size).sum();
+        return held.size() >= Math.min(MAX_HELD, flowControl.maxOutstandingMessages() / 2)
+                || bytes > flowControl.maxOutstandingBytes().bytes() / 2;
+    }
+
+    /** Returns whether a message may be stored now. Holds it if an earlier message of its lane is held. */
+    synchronized boolean admits(Item item) {
+        Lane lane = item.row().lane();
+        if (heldLanes.contains(lane)) {
+            held.add(item.received());
+            return false;
+        }
+        return !refusedLanes.contains(lane);
+    }
+
+    synchronized boolean holds(OutstandingMessage message) {
+        return held.stream().anyMatch(other -> other == message);
+    }
+
+    synchronized boolean holdsAny() {
+        return !held.isEmpty();
+    }
+
+    synchronized void beginBatch() {
+        refusedLanes.clear();
+    }
+
+    /** Removes the held messages, and returns them oldest first. Returns none before their retry is due, unless forced. */
+    synchronized List<OutstandingMessage> release(boolean force) {
+        if (!force && Instant.now().isBefore(retryAt)) {
+            return List.of();
+        }
+        List<OutstandingMessage> released = List.copyOf(held);
+        wasFull = isFull();
+        held.clear();
+        heldLanes.clear();
+        return released;
+    }
+}

@@ -1,0 +1,149 @@
+package io.github.flowablepubsub.subscriber;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.inbox.StoreHook;
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.common.engine.impl.cfg.TransactionState;
+import org.flowable.common.engine.impl.context.Context;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A failure of the application's code concerns one message, however much it looks like an outage. The patience outlasts each test. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("nothing-stops-the-rest")
+@Tag("once")
+@Tag("spring-boot")
+@Tag("extended")
+class FailureScopeTest {
+
+    private final AtomicInteger names = new AtomicInteger();
+    private volatile StoreHook hook = StoreHook.NONE;
+    private final BillingLab lab = new BillingLab(settings -> settings.setDatabasePatience(Duration.ofMinutes(10))
+            .setStoreHooks(List.of((messages, connection) -> hook.storing(messages, connection))));
+
+    /** The channel of the running test, and the prefix of its orders. */
+    private String name;
+
+    @AfterEach
+    void heal() {
+        hook = StoreHook.NONE;
+        lab.onStep(name + "-bad", execution -> {});
+        soon().until(() -> lab.stats(name).unacked() == 0);
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private void channel(String ack) {
+        name = "orders" + names.incrementAndGet();
+        lab.channel(
+                name,
+                "{'ack': '" + ack + "'}",
+                "{}",
+                SubscriptionOptions.ordered().withRetryPolicy(Duration.ofMillis(200)));
+    }
+
+    private void assertOthersAreDelivered(int orders) {
+        lab.payOrders(name, name + "-good", orders, 0);
+        soon().until(() -> lab.done(name) == orders);
+        assertThat(lab.node.pubsub.consumers()).allMatch(ConsumerStatus::isUp);
+    }
+
+    private AtomicInteger failHook(String sqlState) {
+        AtomicInteger failures = new AtomicInteger();
+        hook = (messages, connection) -> {
+            if (hasBadOrder(messages)) {
+                failures.incrementAndGet();
+                throw new SQLException("the hook's statement failed", sqlState);
+            }
+        };
+        return failures;
+    }
+
+    private static boolean hasBadOrder(List<NewMessage> messages) {
+        return messages.stream().anyMatch(message -> message.orderKey().contains("-bad"));
+    }
+
+    /** A statement timeout, and a second database that is down. More orders fail than the consumer has threads. */
+    @ParameterizedTest
+    @ValueSource(strings = {"57014", "08001"})
+    void failingStepsHoldUpNoOtherOrder(String sqlState) {
+        channel("afterCorrelation");
+        lab.onStep(name + "-bad", execution -> {
+            throw new IllegalStateException(new SQLException("the step's statement failed", sqlState));
+        });
+        lab.payOrders(name, name + "-bad", 6, 0);
+        soon().until(() -> lab.stats(name).outstanding() >= 4);
+
+        assertOthersAreDelivered(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"afterStore, 57014", "afterStore, HY000", "afterCorrelation, 57014"})
+    void aFailingHookHoldsUpNoOtherOrder(String ack, String sqlState) {
+        channel(ack);
+        AtomicInteger failures = failHook(sqlState);
+        lab.payOrders(name, name + "-bad", 4, 0);
+        soon().until(() -> failures.get() > 0);
+
+        assertOthersAreDelivered(20);
+    }
+
+    /** As when JPA flushes the hook's entities at the commit. */
+    @Test
+    void aHookWhoseChangesCannotBeWrittenHoldsUpNoOtherOrder() {
+        channel("afterStore");
+        AtomicInteger failures = new AtomicInteger();
+        hook = (messages, connection) -> {
+            if (hasBadOrder(messages)) {
+                Context.getTransactionContext().addTransactionListener(TransactionState.COMMITTING, context -> {
+                    failures.incrementAndGet();
+                    throw new IllegalStateException(new SQLException("lock timeout", "55P03"));
+                });
+            }
+        };
+        lab.payOrders(name, name + "-bad", 1, 0);
+        soon().until(() -> failures.get() > 0);
+
+        assertOthersAreDelivered(5);
+    }
+
+    @Test
+    void aMessageWhoseHookTimesOutIsHeldWithItsSuccessor_withoutANack() {
+        channel("afterStore");
+        AtomicInteger failures = new AtomicInteger();
+        hook = (messages, connection) -> {
+            if (hasBadOrder(messages) && "paid".equals(messages.get(0).eventKey())) {
+                failures.incrementAndGet();
+                throw new SQLException("statement timeout", "57014");
+            }
+        };
+        String first = lab.payOrders(name, name + "-bad", 1, 0).get(0);
+        soon().until(() -> failures.get() > 0);
+        String second = lab.publish(name, "shipped", name + "-bad0");
+        assertOthersAreDelivered(5);
+        assertThat(lab.inbox.rows("MESSAGE_ID_ = '" + second + "'")).isEmpty();
+
+        hook = StoreHook.NONE;
+
+        assertThat(lab.message(first, "DONE").id())
+                .isLessThan(lab.message(second, "DONE").id());
+        assertThat(lab.stats(name).nacks()).isZero();
+    }
+}
