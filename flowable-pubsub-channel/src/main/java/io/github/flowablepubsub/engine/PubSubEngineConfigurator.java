@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.engine;
 
-import io.github.flowablepubsub.correlation.AvailableListeners;
-import io.github.flowablepubsub.store.RollbackOnError;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.DefinitionFiles;
@@ -9,6 +7,7 @@ import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
 import io.github.flowablepubsub.connection.Connections;
+import io.github.flowablepubsub.correlation.AvailableListeners;
 import io.github.flowablepubsub.correlation.MigrationListener;
 import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.correlation.SubscriptionListener;
@@ -21,6 +20,7 @@ import io.github.flowablepubsub.publisher.SendJobs;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.RollbackOnError;
 import io.github.flowablepubsub.version.FlowableVersion;
 import io.github.flowablepubsub.version.JsonLibraries;
 import io.github.flowablepubsub.version.SchemaManagers;
@@ -293,7 +293,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             if (sendEvent != null) {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));
             }
-            SendJobs.install(processEngine, node.capacity);
+            SendJobs.install(processEngine, node.capacity, settings.databaseTimeout);
             if (hasOutboundChannel) {
                 node.capacity.reserveForSends();
             }

@@ -80,6 +80,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
             }
             publisher.publish(connections, channel, message.build());
         });
+        SendAttempt.confirmed();
         SendReceipts.confirmed(channel.key(), event.getEventInstance().getEventKey());
     }
 

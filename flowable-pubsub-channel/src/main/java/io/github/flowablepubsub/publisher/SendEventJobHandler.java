@@ -36,11 +36,12 @@ public record SendEventJobHandler(JobHandler job) implements JobHandler {
                     entity.getProcessInstanceId());
             return;
         }
-        FirstFailure.keepFor(entity.getId(), context);
+        SendAttempt attempt = SendAttempt.begin(entity.getId(), context);
         context.addAttribute(MessageKeys.EVENT_ID, EventIds.of(entity, execution));
         context.addAttribute(SendReceipts.SENDER, execution);
         try {
             job.execute(entity, configuration, scope, context);
+            attempt.sent = true;
         } finally {
             context.removeAttribute(MessageKeys.EVENT_ID);
             context.removeAttribute(SendReceipts.SENDER);

@@ -1,12 +1,16 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Causes;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.impl.asyncexecutor.AsyncRunnableExecutionExceptionHandler;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,9 +20,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param flowable the handlers for failures that use up a retry. They would log a stack trace for each attempt, and take
  *     two connections at once, which deadlocks the pool when many sends fail together
+ * @param databaseTimeout how long a job is retried if its failure may be the database's or its own
  */
 record SendJobFailures(
-        SendJobRetries retries, List<AsyncRunnableExecutionExceptionHandler> flowable, SendJobLocks locks)
+        SendJobRetries retries,
+        List<AsyncRunnableExecutionExceptionHandler> flowable,
+        SendJobLocks locks,
+        Duration databaseTimeout)
         implements AsyncRunnableExecutionExceptionHandler {
 
     private static final Logger log = LoggerFactory.getLogger(SendJobFailures.class);
@@ -28,18 +36,15 @@ record SendJobFailures(
         if (!(failed instanceof JobEntity job) || !SendJobs.isSend(job)) {
             return false;
         }
-        Throwable first = FirstFailure.take(job.getId());
-        Throwable failure = Objects.requireNonNullElse(first, thrown);
-        // Outside the job's handler only the engine's own statements run, so any SQL error is the database's.
-        boolean ofDatabase =
-                SendJobRetries.isOfDatabase(failure) || (first == null && DatabaseFailures.isDatabasesFault(failure));
+        SendAttempt attempt = SendAttempt.take(job.getId());
+        Throwable failure = attempt == null ? thrown : attempt.firstFailure(thrown);
         try {
-            boolean handled = retries.retryLater(job, failure, ofDatabase)
+            boolean handled = retries.retryLater(job, failure, databaseRetryTime(attempt, failure))
                     || flowable.stream().anyMatch(handler -> handler.handleException(jobs, job, failure));
             locks.releaseInstanceOf(job); // Flowable tries that next, but only once
             return handled;
         } catch (RuntimeException e) {
-            if (!DatabaseFailures.isDatabasesFault(e) && !DatabaseFailures.breaksConnection(e)) {
+            if (!DatabaseFailures.isDatabasesFault(e)) {
                 throw e;
             }
             log.warn(
@@ -50,5 +55,28 @@ record SendJobFailures(
             locks.release(job);
             return true;
         }
+    }
+
+    /**
+     * Returns for how long a failure is retried without using up the job's retries, because the database may be to blame.
+     * Zero leaves it to the job. In an outage that costs nothing either, because the failure cannot be recorded.
+     */
+    private Duration databaseRetryTime(@Nullable SendAttempt attempt, Throwable failure) {
+        boolean inEngine = isOfEnginesStatement(failure);
+        if (!DatabaseFailures.isDatabasesFault(failure)) {
+            return Duration.ZERO;
+        } else if (attempt == null || (inEngine && !attempt.sent)) {
+            return SendJobRetries.NO_LIMIT; // the engine's own statement, before any step
+        }
+        // These look the same after a failover as when the steps' changes cause them. Each retry publishes again.
+        boolean unclear = attempt.committing || (inEngine && DatabaseFailures.hasLostTransaction(failure));
+        return attempt.published && unclear ? databaseTimeout : Duration.ZERO;
+    }
+
+    /** Tells Flowable's statements from those of a bean that an expression calls. */
+    private static boolean isOfEnginesStatement(Throwable failure) {
+        return Causes.chain(failure).stream()
+                .flatMap(link -> Arrays.stream(link.getStackTrace()))
+                .anyMatch(frame -> frame.getClassName().equals(DbSqlSession.class.getName()));
     }
 }

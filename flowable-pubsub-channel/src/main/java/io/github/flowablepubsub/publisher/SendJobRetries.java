@@ -1,15 +1,15 @@
 package io.github.flowablepubsub.publisher;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
-import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Logs;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,8 +33,8 @@ import org.slf4j.event.Level;
 
 /**
  * Reschedules a send job without using up its retries: after a transient publish failure until
- * {@code publisher.giveUpAfter} has passed, and after a database failure without limit. Other failures are left to
- * Flowable.
+ * {@code publisher.giveUpAfter} has passed, and after a database failure for as long as {@link SendJobFailures} says.
+ * Other failures are left to Flowable.
  *
  * <p>The time of the first failure is kept in the job's handler configuration, which Flowable's send job does not use
  * and which follows the job from table to table. Its creation time would not do, because each move resets that.
@@ -42,18 +42,18 @@ import org.slf4j.event.Level;
 final class SendJobRetries implements FailedJobCommandFactory {
     private static final Logger log = LoggerFactory.getLogger(SendJobRetries.class);
 
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
 
     /**
-     * Short enough for a send to go out within a minute of a recovery, although an attempt may hang for 20 seconds and
+     * The cap lets a send go out within a minute of a recovery, although an attempt may hang for 20 seconds and
      * Flowable queries for due jobs only every 10.
      */
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(20);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(20));
 
     /** The field with the time of the first publish failure, from which {@code giveUpAfter} counts. */
     private static final String PUBLISH = "failingSince";
 
-    /** The field that takes its place while only the database has failed. It only sets the backoff. */
+    /** The field that takes its place while only the database has failed. */
     private static final String DATABASE = "databaseFailingSince";
 
     private static final Pattern FAILING_SINCE =
@@ -82,15 +82,13 @@ final class SendJobRetries implements FailedJobCommandFactory {
         this.flowable = flowable;
     }
 
-    /** Returns whether the database has failed, rather than the publish request or a step behind the send task. */
-    static boolean isOfDatabase(Throwable failure) {
-        return publishFailure(failure) == null
-                && (DatabaseFailures.kind(failure) != FailureKind.PROCESS
-                        || DatabaseFailures.breaksConnection(failure));
-    }
-
-    /** Reschedules a job in a new transaction. Returns false if the failure is left to Flowable. */
-    boolean retryLater(JobInfo failed, Throwable failure, boolean ofDatabase) {
+    /**
+     * Reschedules a job in a new transaction. Returns false if the failure is left to Flowable.
+     *
+     * @param databaseRetryTime for how long to retry it, unless the publish request has failed
+     */
+    boolean retryLater(JobInfo failed, Throwable failure, Duration databaseRetryTime) {
+        boolean ofDatabase = publishFailure(failure) == null && !databaseRetryTime.isZero();
         if (!ofDatabase && retryable(failure) == null) {
             return false;
         }
@@ -98,7 +96,10 @@ final class SendJobRetries implements FailedJobCommandFactory {
             JobEntity job = jobs.getJobService().findJobById(failed.getId());
             if (job == null) {
                 return true; // it has ended, for example by a commit whose confirmation was lost
-            } else if (!isOurs(job) || !reschedule(job, failure, ofDatabase)) {
+            }
+            boolean rescheduled = isOurs(job)
+                    && (ofDatabase ? retryDatabase(job, failure, databaseRetryTime) : retryPublish(job, failure));
+            if (!rescheduled) {
                 return false;
             }
             dispatch(FlowableJobEventBuilder.createEntityExceptionEvent(
@@ -110,11 +111,11 @@ final class SendJobRetries implements FailedJobCommandFactory {
     /** Handles the remaining failures, which include those of jobs that are executed through the management API. */
     @Override
     public Command<Object> getCommand(String jobId, Throwable exception) {
-        var unused = FirstFailure.take(jobId); // on this path, nobody else does
+        var unused = SendAttempt.take(jobId); // on this path, nobody else does
         return context -> {
             JobEntity job = jobs.getJobService().findJobById(jobId);
             if (job != null && isOurs(job)) {
-                if (reschedule(job, exception, isOfDatabase(exception))) {
+                if (retryPublish(job, exception)) {
                     return null;
                 }
                 // However an operator retries a dead-lettered job, its time starts again.
@@ -141,18 +142,30 @@ final class SendJobRetries implements FailedJobCommandFactory {
         return failure == null || failure.retryFor().isZero() ? null : failure;
     }
 
+    /** Turns the job into a timer job. Returns false if the database has been failing it for longer than the limit. */
+    private boolean retryDatabase(JobEntity job, Throwable exception, Duration limit) {
+        Instant now = jobs.getClock().getCurrentTime().toInstant();
+        boolean unlimited = limit.equals(NO_LIMIT);
+        Failing earlier = Failing.of(job);
+        Failing failing = earlier != null && (unlimited || earlier.field().equals(DATABASE))
+                ? earlier
+                : new Failing(DATABASE, now);
+        if (Duration.between(failing.since(), now).compareTo(limit) >= 0) {
+            return false;
+        }
+        // Flowable starts a retry cycle at the first failure, which it recognises by the lack of an error.
+        boolean keepsError = job.getExceptionMessage() != null || !hasRetryCycle(job);
+        moveToTimer(job, failing, now, keepsError ? exception : null);
+        String howLong =
+                unlimited ? "without limit" : "until " + failing.since().plus(limit);
+        warn(DATABASE, job, howLong + ", because the database failed", DatabaseFailures.summary(exception));
+        return true;
+    }
+
     /** Turns the job into a timer job. Returns false if the failure is not retried, or its time has passed. */
-    private boolean reschedule(JobEntity job, Throwable exception, boolean ofDatabase) {
+    private boolean retryPublish(JobEntity job, Throwable exception) {
         Instant now = jobs.getClock().getCurrentTime().toInstant();
         Failing earlier = Failing.of(job);
-        if (ofDatabase) {
-            // Flowable starts a retry cycle at the first failure, which it recognises by the lack of an error.
-            boolean keepsError = job.getExceptionMessage() != null || !hasRetryCycle(job);
-            moveToTimer(
-                    job, earlier == null ? new Failing(DATABASE, now) : earlier, now, keepsError ? exception : null);
-            warn(DATABASE, job, "without limit, because the database failed", DatabaseFailures.summary(exception));
-            return true;
-        }
         PublishException failure = retryable(exception);
         if (failure == null) {
             return false;
@@ -178,9 +191,7 @@ final class SendJobRetries implements FailedJobCommandFactory {
         if (retry == null) {
             return; // its execution has ended meanwhile
         }
-        // Waiting for as long as the job has been failing doubles the backoff, and needs no counter.
-        Duration failed = Duration.between(failing.since(), now);
-        retry.setDuedate(Date.from(now.plus(Comparators.min(Comparators.max(failed, MIN_BACKOFF), MAX_BACKOFF))));
+        retry.setDuedate(Date.from(now.plus(BACKOFF.delayAfter(Duration.between(failing.since(), now)))));
         retry.setJobHandlerConfiguration(failing.json());
         if (error != null) {
             retry.setExceptionMessage(error.getMessage());

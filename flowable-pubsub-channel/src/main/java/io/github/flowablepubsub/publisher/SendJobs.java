@@ -3,6 +3,7 @@ package io.github.flowablepubsub.publisher;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +22,7 @@ public final class SendJobs {
 
     private SendJobs() {}
 
-    public static void install(ProcessEngineConfigurationImpl engine, NodeCapacity capacity) {
+    public static void install(ProcessEngineConfigurationImpl engine, NodeCapacity capacity, Duration databaseTimeout) {
         JobServiceConfiguration jobs = engine.getJobServiceConfiguration();
         List<JobProcessor> processors = new ArrayList<>(Objects.requireNonNullElse(jobs.getJobProcessors(), List.of()));
         processors.add(new EventIds(jobs));
@@ -40,7 +41,7 @@ public final class SendJobs {
         int standard = Iterables.indexOf(handlers, DefaultAsyncRunnableExecutionExceptionHandler.class::isInstance);
         int position = standard < 0 ? handlers.size() : standard;
         List<AsyncRunnableExecutionExceptionHandler> later = List.copyOf(handlers.subList(position, handlers.size()));
-        handlers.add(position, new SendJobFailures(retries, later, locks));
+        handlers.add(position, new SendJobFailures(retries, later, locks, databaseTimeout));
         jobs.setAsyncRunnableExecutionExceptionHandlers(handlers);
 
         if (engine.getAsyncExecutor() instanceof AbstractAsyncExecutor executor) {

@@ -17,6 +17,8 @@ import io.grpc.Status;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +29,13 @@ import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.common.engine.impl.runtime.Clock;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventregistry.api.OutboundEventChannelAdapter;
+import org.flowable.eventregistry.model.OutboundChannelModel;
 import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.flowable.job.service.impl.asyncexecutor.ExecuteAsyncRunnable;
@@ -73,6 +79,9 @@ class SendJobFailureTest {
         JavaDelegate reject = execution -> {
             throw new IllegalStateException("the step failed");
         };
+        JavaDelegate timeOut = execution -> {
+            throw new IllegalStateException(new SQLException("statement timeout", "57014"));
+        };
         node = Node.start(database, Node.settings(pubSub.server.endpoint()), engine -> {
             engine.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> fault.on(call)));
             engine.setIdGenerator(new StrongUuidGenerator());
@@ -83,6 +92,8 @@ class SendJobFailureTest {
                     blockAfterCommit,
                     "reject",
                     reject,
+                    "timeOut",
+                    timeOut,
                     "idleTimeout",
                     new IdleTimeout()));
         });
@@ -197,6 +208,78 @@ class SendJobFailureTest {
     @Test
     void aFailingStepBehindTheSendUsesUpARetry() {
         deploy("{}", send("first"), Models.service("bill", "reject"));
+
+        assertThat(failedJob(startOrder()).getRetries()).isEqualTo(2);
+    }
+
+    @Test
+    void aStepThatAlwaysTimesOutEndsWithTheRetryCycle() {
+        String cycle = "<flowable:failedJobRetryTimeCycle>R2/PT0S</flowable:failedJobRetryTimeCycle>";
+        deploy("{}", Models.sendTask("first", "sent", name, cycle), Models.service("bill", "timeOut"));
+
+        String instance = startOrder();
+
+        soon().until(() ->
+                jobs.createDeadLetterJobQuery().processInstanceId(instance).count() == 1
+                        || pubSub.server.published(name).size() > 2);
+        assertThat(pubSub.server.published(name)).hasSize(2);
+    }
+
+    @Test
+    void changesThatCannotBeWrittenUseUpARetry() {
+        deploy("{}", send("first"), Models.userTask("review"));
+        fault = call -> {
+            if (call.isStatement("into act_ru_task")) {
+                throw new SQLException("statement timeout", "57014");
+            }
+        };
+
+        assertThat(failedJob(startOrder()).getRetries()).isEqualTo(2);
+    }
+
+    @Test
+    void aCommitThatKeepsFailingUsesUpARetryAfterThePatience() {
+        deploy("{}", send("first"));
+        fault = call -> {
+            if (commitsSend(call)) {
+                throw new SQLException("lock timeout", "55P03");
+            }
+        };
+        String instance = startOrder();
+        assertThat(failedJob(instance).getRetries()).isEqualTo(3);
+
+        Clock clock = node.engine.getProcessEngineConfiguration().getClock();
+        clock.setCurrentTime(Date.from(Instant.now().plusSeconds(60)));
+        try {
+            soon().until(() -> failedJob(instance).getRetries() == 2);
+        } finally {
+            clock.reset();
+        }
+    }
+
+    @Test
+    void aFailureOfFlowablesOwnQueryBeforeThePublishUsesUpNoRetry() {
+        deploy("{}", send("first"));
+        fault = call -> {
+            if (call.isStatement("flw_event_definition") && isInJob()) {
+                throw new SQLException("cached plan must not change result type", "0A000");
+            }
+        };
+
+        assertThat(failedJob(startOrder()).getRetries()).isEqualTo(3);
+    }
+
+    @Test
+    void theSendOfAnotherKindOfChannelIsLeftToFlowable() {
+        deploy("{}", send("first"));
+        OutboundChannelModel channel = (OutboundChannelModel) jobs.executeCommand(
+                command -> CommandContextUtil.getEventRepositoryService(command).getChannelModelByKey(name));
+        channel.setOutboundEventChannelAdapter((OutboundEventChannelAdapter<Object>) (body, headers) -> {});
+        fault = call -> {
+            if (commitsSend(call)) {
+                throw new SQLException("statement timeout", "57014");
+            }
+        };
 
         assertThat(failedJob(startOrder()).getRetries()).isEqualTo(2);
     }

@@ -1,0 +1,82 @@
+package io.github.flowablepubsub.publisher;
+
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a send job's command has come, for the exception handler that runs next on the same thread. It also keeps the
+ * command's failure: if the rollback fails too, as on a closed connection, Spring throws that in place of the first.
+ */
+final class SendAttempt implements CommandContextCloseListener {
+
+    private static final ThreadLocal<SendAttempt> CURRENT = new ThreadLocal<>();
+
+    private final String jobId;
+    private @Nullable Throwable failure;
+
+    /** Whether the event is out, on whatever channel, so that the steps behind the task may have run. */
+    boolean sent;
+
+    /** Whether the event went to Pub/Sub. Otherwise the job belongs to another kind of channel. */
+    boolean published;
+
+    boolean committing;
+
+    private SendAttempt(String jobId) {
+        this.jobId = jobId;
+    }
+
+    static SendAttempt begin(String jobId, CommandContext command) {
+        SendAttempt attempt = new SendAttempt(jobId);
+        command.addCloseListener(attempt);
+        CURRENT.set(attempt);
+        return attempt;
+    }
+
+    /** Notes that Pub/Sub has confirmed an event on this thread. */
+    static void confirmed() {
+        SendAttempt attempt = CURRENT.get();
+        if (attempt != null && !attempt.sent) {
+            attempt.published = true;
+        }
+    }
+
+    /** Returns and forgets the job's attempt. Returns null if the job failed before its handler began. */
+    static @Nullable SendAttempt take(String jobId) {
+        SendAttempt attempt = CURRENT.get();
+        CURRENT.remove();
+        return attempt != null && attempt.jobId.equals(jobId) ? attempt : null;
+    }
+
+    Throwable firstFailure(Throwable thrown) {
+        return failure == null ? thrown : failure;
+    }
+
+    @Override
+    public void closeFailure(CommandContext command) {
+        failure = command.getException();
+    }
+
+    @Override
+    public void closing(CommandContext command) {}
+
+    @Override
+    public void afterSessionsFlush(CommandContext command) {
+        committing = true;
+    }
+
+    @Override
+    public void closed(CommandContext command) {}
+
+    /** Puts this listener before the one that commits or rolls back, because a failure there would skip it. */
+    @Override
+    public Integer order() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public boolean multipleAllowed() {
+        return false;
+    }
+}
