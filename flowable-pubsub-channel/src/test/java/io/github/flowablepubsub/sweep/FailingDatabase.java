@@ -3,6 +3,7 @@ package io.github.flowablepubsub.sweep;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.reflect.Reflection;
+import io.github.flowablepubsub.correlation.Correlator;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -42,6 +43,7 @@ final class FailingDatabase {
     private Fault fault;
     private Instant failedAt;
     private volatile boolean failedTheProbe;
+    private volatile boolean failedTheProcess;
     private volatile Instant lastWork = Instant.MIN;
 
     /** Starts a step, in which this call fails; none if it is null. */
@@ -52,6 +54,7 @@ final class FailingDatabase {
         fault = how;
         failedAt = null;
         failedTheProbe = false;
+        failedTheProcess = false;
     }
 
     synchronized List<Call> calls() {
@@ -64,6 +67,22 @@ final class FailingDatabase {
 
     boolean hasFailedTheProbe() {
         return failedTheProbe;
+    }
+
+    /** Returns whether a call has failed that ran the process of an unstored message, or wrote its changes. */
+    boolean hasFailedTheProcess() {
+        return failedTheProcess;
+    }
+
+    private static boolean isOfDirectProcess(String name) {
+        boolean writes = name.matches("(commit after )?(insert into|update|delete from) act_.*");
+        return Thread.currentThread().getName().startsWith("pubsub-deliver") && (writes || triggersReceiver());
+    }
+
+    private static boolean triggersReceiver() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Correlator.class.getName())
+                        && frame.getMethodName().equals("deliver")));
     }
 
     /** Returns whether only timers have used the database for a moment. */
@@ -166,6 +185,9 @@ final class FailingDatabase {
             }
             Fault due = faultOf(name);
             if (due != null) {
+                if (isOfDirectProcess(name)) {
+                    failedTheProcess = true;
+                }
                 fail(due);
             }
         }

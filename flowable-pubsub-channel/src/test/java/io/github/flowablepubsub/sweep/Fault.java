@@ -18,7 +18,8 @@ record Fault(Fault.Cause cause, boolean lasting) {
     enum Cause {
         LOST_CONNECTION,
         TIMEOUT,
-        FULL_DISK
+        FULL_DISK,
+        UNKNOWN_STATE
     }
 
     SQLException exception() {
@@ -26,6 +27,7 @@ record Fault(Fault.Cause cause, boolean lasting) {
             case LOST_CONNECTION -> new SQLException("The connection is lost", "08006", new EOFException());
             case TIMEOUT -> new SQLTimeoutException("The statement has timed out", "57014");
             case FULL_DISK -> new SQLException("The disk is full", "53100");
+            case UNKNOWN_STATE -> new SQLException("No rule lists this failure", "ZZ999");
         };
     }
 
@@ -36,7 +38,7 @@ record Fault(Fault.Cause cause, boolean lasting) {
     boolean spreads(String first, String other) {
         return switch (cause) {
             case LOST_CONNECTION -> true;
-            case TIMEOUT -> other.equals(first);
+            case TIMEOUT, UNKNOWN_STATE -> other.equals(first);
             case FULL_DISK -> other.equals(first) || (other.startsWith("insert") && !other.contains("flw_pubsub_lane"));
         };
     }

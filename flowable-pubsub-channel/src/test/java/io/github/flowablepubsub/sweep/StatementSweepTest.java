@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("spring-boot")
 class StatementSweepTest {
 
-    private static final String PLAYS = System.getProperty("sweep.plays", "6");
+    private static final String PLAYS = System.getProperty("sweep.plays", "8");
     private static final long SEED = Long.getLong("sweep.seed", 4711);
 
     /** Plays mostly wait, so several shops play side by side. */
@@ -158,10 +158,12 @@ class StatementSweepTest {
                     "all acks and a quiet database",
                     () -> shop.server.unacked(Shop.SUBSCRIPTION) == 0 && shop.failing.isQuiet());
         }
-        // Only a node whose probe fails may be cut off, and it nacks each message once.
-        assertThat(shop.server.stats(Shop.SUBSCRIPTION).nacks() - nacks)
-                .as("nacks, which use up delivery attempts")
-                .isLessThanOrEqualTo(step.nacks() + (shop.failing.hasFailedTheProbe() ? step.messages() : 0));
+        // A failure of the process concerns its message. Otherwise only a node whose probe fails nacks, and only once.
+        if (!shop.failing.hasFailedTheProcess()) {
+            assertThat(shop.server.stats(Shop.SUBSCRIPTION).nacks() - nacks)
+                    .as("nacks, which use up delivery attempts")
+                    .isLessThanOrEqualTo(step.nacks() + (shop.failing.hasFailedTheProbe() ? step.messages() : 0));
+        }
         if (failing != null) {
             planned.incrementAndGet();
             injected.addAndGet(shop.failing.hasFailed() ? 1 : 0);

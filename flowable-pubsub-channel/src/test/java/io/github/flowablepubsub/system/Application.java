@@ -3,6 +3,7 @@ package io.github.flowablepubsub.system;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +109,9 @@ final class Application implements JavaDelegate, StoreHook {
             Armed armed = faults.get(entry.label());
             if (armed != null && delaysThenFails(armed)) {
                 lastFailure.put(entry.messageId(), Instant.now());
-                throw new IllegalStateException("The step fails for " + entry.label());
+                throw new IllegalStateException(
+                        "The step fails for " + entry.label(),
+                        armed.message().fault() == Fault.STEP_TIMES_OUT ? timeout() : null);
             }
             lastReturn.put(entry.messageId(), Instant.now());
         } catch (InterruptedException e) {
@@ -116,6 +119,10 @@ final class Application implements JavaDelegate, StoreHook {
         } finally {
             keysInStep.remove(entry.key());
         }
+    }
+
+    private static SQLException timeout() {
+        return new SQLException("The application's statement has timed out", "57014");
     }
 
     private static boolean delaysThenFails(Armed armed) throws InterruptedException {
@@ -130,15 +137,18 @@ final class Application implements JavaDelegate, StoreHook {
                 armed.hanging().decrementAndGet();
             }
         }
-        return fault == Fault.KEEPS_FAILING
+        return fault.keepsFailingStep()
                 ? armed.isActive()
                 : fault.failsStep() && armed.calls().getAndIncrement() == 0;
     }
 
     @Override
-    public void storing(List<NewMessage> messages, Connection connection) throws InterruptedException {
+    public void storing(List<NewMessage> messages, Connection connection) throws InterruptedException, SQLException {
         for (NewMessage message : messages) {
             Armed armed = faults.get(message.attributeMap().get(Message.NAME));
+            if (armed != null && armed.message().fault() == Fault.HOOK_TIMES_OUT && armed.isActive()) {
+                throw timeout();
+            }
             if (armed != null
                     && armed.message().fault() == Fault.HOOK_FAILS_ONCE
                     && armed.calls().get() == 0) {

@@ -20,8 +20,13 @@ final class Episodes {
 
     /** One of those that the channel's options allow. Those that need a rare option are listed more than once. */
     List<Step> some() {
-        List<Runnable> possible =
-                new ArrayList<>(List.of(this::stepsHang, this::outage, this::hookFails, this::largeBodies));
+        List<Runnable> possible = new ArrayList<>(List.of(
+                this::stepsHang,
+                this::outage,
+                this::hookFails,
+                this::largeBodies,
+                this::ordersTimeOut,
+                this::ordersTimeOut));
         if (channel.afterCorrelation()) {
             possible.addAll(List.of(this::stepsHang, this::publishedDuringPause));
         } else {
@@ -84,6 +89,14 @@ final class Episodes {
                 script.message(key, "packed", Fault.HOOK_FAILS_ONCE),
                 script.message(key, "shipped", Fault.NONE),
                 script.message(key, "packed", Fault.NONE));
+    }
+
+    /** More orders fail in the database than both nodes have threads for the channel. */
+    private void ordersTimeOut() {
+        Fault fault = dice.oneOf(List.of(Fault.STEP_TIMES_OUT, Fault.HOOK_TIMES_OUT));
+        script.publish(script.burst(channel.cap() > 0 ? 5 : 9 * channel.streams(), "ordered", fault));
+        script.add(new Step.ProbeOtherKeys(channel));
+        script.release();
     }
 
     private void largeBodies() {

@@ -10,17 +10,29 @@ enum Fault {
     FAILS_ONCE,
     /** Its step throws until {@link Step.Release}. */
     KEEPS_FAILING,
-    HOOK_FAILS_ONCE;
+    HOOK_FAILS_ONCE,
+    /** A statement of its step times out until {@link Step.Release}. */
+    STEP_TIMES_OUT,
+    /** A statement of the store hook times out until {@link Step.Release}. */
+    HOOK_TIMES_OUT;
 
     boolean hangs() {
         return this == HANGS || this == HANGS_THEN_FAILS_ONCE;
     }
 
     boolean lastsUntilReleased() {
-        return hangs() || this == KEEPS_FAILING;
+        return hangs() || keepsFailingStep() || this == HOOK_TIMES_OUT;
     }
 
     boolean failsStep() {
-        return this == HANGS_THEN_FAILS_ONCE || this == FAILS_ONCE || this == KEEPS_FAILING;
+        return this == HANGS_THEN_FAILS_ONCE || this == FAILS_ONCE || keepsFailingStep();
+    }
+
+    boolean keepsFailingStep() {
+        return this == KEEPS_FAILING || this == STEP_TIMES_OUT;
+    }
+
+    boolean failsHook() {
+        return this == HOOK_FAILS_ONCE || this == HOOK_TIMES_OUT;
     }
 }

@@ -226,7 +226,7 @@ final class OutcomeInvariant {
                 .filter(other -> other.publishedKey().equals(message.publishedKey()))
                 .toList();
         if (channel.lastDisruption.isAfter(ofKey.get(0).published)
-                || ofKey.stream().anyMatch(other -> other.message.fault() == Fault.HOOK_FAILS_ONCE)) {
+                || ofKey.stream().anyMatch(other -> other.message.fault().failsHook())) {
             return true;
         }
         boolean competeForKey = ofKey.size() > 1 && !channel.spec.orderingKeys();

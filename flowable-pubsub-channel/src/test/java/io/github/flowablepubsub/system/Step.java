@@ -82,6 +82,13 @@ interface Step {
         }
     }
 
+    record ProbeOtherKeys(ChannelSpec channel) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            new ProgressInvariant(driver).checkOtherKeysOf(channel);
+        }
+    }
+
     record Pause(ChannelSpec channel, ChannelPause.Scope scope, int node) implements Step {
         @Override
         public void playOn(Driver driver) {
