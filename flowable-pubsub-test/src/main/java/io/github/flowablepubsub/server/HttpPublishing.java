@@ -2,6 +2,7 @@ package io.github.flowablepubsub.server;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
+import com.google.pubsub.v1.PubsubMessage;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Status;
@@ -13,21 +14,27 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * An HTTP listener on the loopback address that publishes to a {@link PubSubServer}, for use with {@code curl}.
  *
  * <p>It accepts {@code POST /topics/TOPIC} and {@code POST /projects/PROJECT/topics/TOPIC}. The request body is the
- * message, query parameters are its attributes, and the header {@code Ordering-Key} is its ordering key. Requests from
- * web pages are refused.
+ * message, query parameters are its attributes, and the header {@code Ordering-Key} is its ordering key. A
+ * {@code GET} of the same paths returns the topic's latest 100 messages as a JSON array, oldest first. Requests from web
+ * pages are refused.
  */
 public final class HttpPublishing implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1";
     /** Above Pub/Sub's size limit, so that a body that is truncated to this length is still refused. */
     private static final int MAX_BODY_BYTES = 20 * 1024 * 1024;
+
+    private static final int MAX_SHOWN = 100;
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost)(:\\d+)?");
 
     private final PubSubServer server;
     private final String project;
@@ -83,39 +90,54 @@ public final class HttpPublishing implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            String topic = path.startsWith("/projects/") ? path.substring(1) : project + path;
             if (exchange.getRequestHeaders().containsKey("Origin")) {
                 // Any web page that the developer visits could post to this port.
                 reply(exchange, 403, "Requests from web pages are refused. Use curl");
-            } else if (!exchange.getRequestMethod().equals("POST")) {
-                exchange.getResponseHeaders().set("Allow", "POST");
-                reply(exchange, 405, "Post the message body: curl " + url("TOPIC") + " -d BODY");
             } else {
-                publish(exchange);
+                answer(exchange, topic);
             }
         }
     }
 
-    private void publish(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath();
-        String topic = path.startsWith("/projects/") ? path.substring(1) : project + path;
-        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES);
-        String orderingKey = Strings.nullToEmpty(exchange.getRequestHeaders().getFirst("Ordering-Key"));
+    private void answer(HttpExchange exchange, String topic) throws IOException {
         try {
-            String id = server.publish(topic, body, attributes(exchange.getRequestURI()), orderingKey);
-            reply(exchange, 200, "Published message " + id);
+            switch (exchange.getRequestMethod()) {
+                case "POST" -> publish(exchange, topic);
+                case "GET" -> show(exchange, topic);
+                default -> {
+                    exchange.getResponseHeaders().set("Allow", "GET, POST");
+                    reply(exchange, 405, "Post the message body: curl " + url("TOPIC") + " -d BODY");
+                }
+            }
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                reply(
-                        exchange,
-                        404,
-                        "No such topic. There are: "
-                                + server.registry().topicNames().stream()
-                                        .map(this::url)
-                                        .toList());
+                List<String> urls =
+                        server.registry().topicNames().stream().map(this::url).toList();
+                reply(exchange, 404, "No such topic. There are: " + urls);
             } else {
                 reply(exchange, 400, String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private void publish(HttpExchange exchange, String topic) throws IOException {
+        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES);
+        String orderingKey = Strings.nullToEmpty(exchange.getRequestHeaders().getFirst("Ordering-Key"));
+        String id = server.publish(topic, body, attributes(exchange.getRequestURI()), orderingKey);
+        reply(exchange, 200, "Published message " + id);
+    }
+
+    private void show(HttpExchange exchange, String topic) throws IOException {
+        String host = Strings.nullToEmpty(exchange.getRequestHeaders().getFirst("Host"));
+        if (!LOOPBACK.matcher(host).matches()) {
+            // A web page whose own name resolves to this address sends no Origin with a GET.
+            reply(exchange, 403, "Messages are shown only under the host names 127.0.0.1 and localhost");
+            return;
+        }
+        List<PubsubMessage> all = server.published(topic);
+        reply(exchange, 200, "application/json", MessageJson.of(all.subList(Math.max(0, all.size() - MAX_SHOWN), all.size())));
     }
 
     private static Map<String, String> attributes(URI uri) {
@@ -131,8 +153,12 @@ public final class HttpPublishing implements AutoCloseable {
     }
 
     private static void reply(HttpExchange exchange, int status, String text) throws IOException {
+        reply(exchange, status, "text/plain", text);
+    }
+
+    private static void reply(HttpExchange exchange, int status, String type, String text) throws IOException {
         byte[] body = (text + "\n").getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+        exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
         exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
     }

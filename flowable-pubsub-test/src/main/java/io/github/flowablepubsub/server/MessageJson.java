@@ -1,0 +1,40 @@
+package io.github.flowablepubsub.server;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.protobuf.util.Timestamps;
+import com.google.pubsub.v1.PubsubMessage;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes messages as JSON for people to read. A body is text, unless it is no valid UTF-8. */
+final class MessageJson {
+
+    private static final Gson GSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    private MessageJson() {}
+
+    static String of(List<PubsubMessage> messages) {
+        return GSON.toJson(messages.stream().map(MessageJson::fields).toList());
+    }
+
+    private static Map<String, Object> fields(PubsubMessage message) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("messageId", message.getMessageId());
+        fields.put("publishTime", Timestamps.toString(message.getPublishTime()));
+        if (!message.getOrderingKey().isEmpty()) {
+            fields.put("orderingKey", message.getOrderingKey());
+        }
+        fields.put("attributes", new TreeMap<>(message.getAttributesMap()));
+        if (message.getData().isValidUtf8()) {
+            fields.put("body", message.getData().toStringUtf8());
+        } else {
+            fields.put("bodyBase64", Base64.getEncoder().encodeToString(message.getData().toByteArray()));
+        }
+        return fields;
+    }
+}
