@@ -16,7 +16,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest
-@PubSubTopic(value = "order-completed", subscriptions = "order-completed-sub")
+@PubSubTopic
 class OrderTest {
 
     @Autowired
@@ -30,7 +30,7 @@ class OrderTest {
 
     @AfterEach
     void reset() {
-        inbox.reset();
+        inbox.resetWithInstances();
     }
 
     @Test

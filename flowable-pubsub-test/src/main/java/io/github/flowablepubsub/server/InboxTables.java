@@ -32,8 +32,12 @@ record InboxTables(DataSource database) {
             }
             return outcomes;
         } catch (SQLException e) {
-            throw new IllegalStateException("Can't read the inbox; is this the data source of the engine?", e);
+            throw unreadable(e);
         }
+    }
+
+    static IllegalStateException unreadable(SQLException cause) {
+        return new IllegalStateException("Can't read the inbox; is this the data source of the engine?", cause);
     }
 
     /** Deletes all rows, and the dead-letter jobs of parked messages. Returns whether there were none. */

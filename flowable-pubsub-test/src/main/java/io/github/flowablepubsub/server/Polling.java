@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 /** Polls for a condition that another thread or the database will bring about. */
 final class Polling {
 
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
     private Polling() {}

@@ -266,6 +266,35 @@ public final class PubSubServer implements AutoCloseable {
         return registry.isImplicit(name) ? List.of() : registry.topic(name).latest();
     }
 
+    /**
+     * Blocks for up to 30 seconds until a topic has at least this many {@link #published} messages, and returns them all.
+     * A process publishes in a job, some time after the delivery that triggered it.
+     *
+     * @throws AssertionError after the timeout
+     */
+    public List<PubsubMessage> awaitPublished(String topic, int count) {
+        return awaitPublished(topic, count, Polling.DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Does what {@link #awaitPublished(String, int)} does, with the given timeout.
+     *
+     * @throws AssertionError after the timeout
+     * @throws IllegalArgumentException if the count is not between 1 and the 1,000 messages that are remembered
+     */
+    public List<PubsubMessage> awaitPublished(String topic, int count, Duration timeout) {
+        if (count < 1 || count > LiveTopic.MAX_LATEST) {
+            throw new IllegalArgumentException(
+                    "Can await between 1 and " + LiveTopic.MAX_LATEST + " messages, but the count is " + count);
+        }
+        List<PubsubMessage> messages = Polling.until(timeout, () -> published(topic), all -> all.size() >= count);
+        if (messages.size() < count) {
+            throw new AssertionError("Topic " + topic + " has " + messages.size() + " of " + count + " messages after "
+                    + timeout + ". The topics are " + registry.topicNames());
+        }
+        return messages;
+    }
+
     /** Returns a consistent snapshot of a subscription's counters. */
     public SubscriptionStats stats(String subscription) {
         return find(subscription).stats();

@@ -1,10 +1,14 @@
 package io.github.flowablepubsub.server;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.flowable.engine.ProcessEngine;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -26,6 +30,10 @@ final class PubSubTestContext implements ContextCustomizerFactory {
             Class<?> testClass, List<ContextConfigurationAttributes> configuration) {
         Set<PubSubTopic> topics =
                 TestContextAnnotationUtils.getMergedRepeatableAnnotations(testClass, PubSubTopic.class);
+        if (topics.stream().anyMatch(topic -> topic.value().isEmpty() && topic.subscriptions().length > 0)) {
+            throw new IllegalArgumentException("@PubSubTopic on " + testClass.getName()
+                    + " names subscriptions, but no topic. Add the topic as value, or remove the subscriptions");
+        }
         return topics.isEmpty() ? null : new Topics(topics);
     }
 
@@ -43,31 +51,37 @@ final class PubSubTestContext implements ContextCustomizerFactory {
             DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
             beans.registerSingleton("pubSubServer", server);
             beans.registerDisposableBean("pubSubServer", server::close);
-            RootBeanDefinition inbox = new RootBeanDefinition(
-                    TestInbox.class, () -> new TestInbox(server, beans.getBean(DataSource.class)));
+            RootBeanDefinition inbox = new RootBeanDefinition(TestInbox.class, () -> inbox(server, beans));
             inbox.setLazyInit(true); // a test may have no database
             beans.registerBeanDefinition("pubSubTestInbox", inbox);
+            Map<String, Object> properties = new HashMap<>(Map.of(
+                    "flowable.pubsub.embedded.enabled", "false",
+                    "flowable.pubsub.project-id", PubSubServer.PROJECT,
+                    "flowable.pubsub.emulator-host", server.endpoint(),
+                    "spring.cloud.gcp.pubsub.project-id", PubSubServer.PROJECT,
+                    "spring.cloud.gcp.pubsub.emulator-host", server.endpoint()));
             for (PubSubTopic topic : topics) {
-                server.createTopic(topic.value());
-                for (String subscription : topic.subscriptions()) {
-                    server.createSubscription(subscription, topic.value(), SubscriptionOptions.ordered());
+                if (topic.value().isEmpty()) {
+                    properties.put("flowable.pubsub.auto-create.enabled", "true");
+                } else {
+                    create(server, topic);
                 }
             }
-            context.getEnvironment()
-                    .getPropertySources()
-                    .addFirst(new MapPropertySource(
-                            "pubSubServer",
-                            Map.of(
-                                    "flowable.pubsub.embedded.enabled",
-                                    "false",
-                                    "flowable.pubsub.project-id",
-                                    PubSubServer.PROJECT,
-                                    "flowable.pubsub.emulator-host",
-                                    server.endpoint(),
-                                    "spring.cloud.gcp.pubsub.project-id",
-                                    PubSubServer.PROJECT,
-                                    "spring.cloud.gcp.pubsub.emulator-host",
-                                    server.endpoint())));
+            context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("pubSubServer", properties));
+        }
+
+        private static void create(PubSubServer server, PubSubTopic topic) {
+            server.createTopic(topic.value());
+            for (String subscription : topic.subscriptions()) {
+                server.createSubscription(subscription, topic.value(), SubscriptionOptions.ordered());
+            }
+        }
+
+        /** Takes the context's own engine, because those of all cached contexts have the same name in Flowable's registry. */
+        private static TestInbox inbox(PubSubServer server, BeanFactory beans) {
+            return new TestInbox(server, beans.getBean(DataSource.class), () -> Optional.ofNullable(
+                            beans.getBeanProvider(ProcessEngine.class).getIfAvailable())
+                    .map(TestEngine::new));
         }
     }
 }

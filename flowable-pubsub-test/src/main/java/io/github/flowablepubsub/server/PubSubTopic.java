@@ -9,8 +9,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives the application of a Spring test a {@link PubSubServer} with this topic and its subscriptions. Repeat the
- * annotation for more topics. The topic of an outbound channel needs none: it is created on first use.
+ * Gives the application of a Spring test a {@link PubSubServer}. Without arguments, each deployed channel creates its
+ * topics and subscriptions, as in local mode: the subscription {@code orders-sub} belongs to the topic {@code orders}.
+ *
+ * <p>With arguments, it creates only this topic and its subscriptions. Repeat the annotation for more topics. The topic
+ * of an outbound channel needs none: it is created on first use.
  *
  * <p>The server and a {@link TestInbox} are beans of the application context, and live as long as it does. The plugin's
  * properties and those of Spring Cloud GCP are set to point at the server.
@@ -22,8 +25,8 @@ import java.lang.annotation.Target;
 @Repeatable(PubSubTopic.List.class)
 public @interface PubSubTopic {
 
-    /** Names the topic to create: a short name, or {@code projects/PROJECT/topics/NAME}. */
-    String value();
+    /** Names the topic to create: a short name, or {@code projects/PROJECT/topics/NAME}; empty for those of the channels. */
+    String value() default "";
 
     /** Names the subscriptions to create on the topic, by short or full name. They have message ordering enabled. */
     String[] subscriptions() default {};

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.server;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
@@ -8,6 +10,7 @@ import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.Topic;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -167,6 +170,11 @@ final class Registry implements DeadLetterTopics {
 
     void onSubscription(Consumer<Subscription> listener) {
         listeners.add(listener);
+    }
+
+    /** Returns the counters of all subscriptions, by full name. */
+    Map<String, SubscriptionStats> stats() {
+        return ImmutableMap.copyOf(Maps.transformValues(subscriptions, LiveSubscription::stats));
     }
 
     List<String> topicNames() {

@@ -1,8 +1,11 @@
 package io.github.flowablepubsub.server;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +28,11 @@ public final class TestInbox {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(300);
 
     private static final Duration LAST_PAUSE = Duration.ofSeconds(20);
+    private static final int MAX_ROUNDS = 10;
 
     private final PubSubServer server;
     private final InboxTables tables;
+    private final Supplier<Optional<TestEngine>> engine;
     private final Duration timeout;
     private final @Nullable String channelKey;
 
@@ -38,19 +43,29 @@ public final class TestInbox {
      * @param database the engine's data source
      */
     public TestInbox(PubSubServer server, DataSource database) {
-        this(server, new InboxTables(database), Duration.ofSeconds(30), null);
+        this(server, database, () -> TestEngine.on(database));
     }
 
-    private TestInbox(PubSubServer server, InboxTables tables, Duration timeout, @Nullable String channelKey) {
+    TestInbox(PubSubServer server, DataSource database, Supplier<Optional<TestEngine>> engine) {
+        this(server, new InboxTables(database), engine, Polling.DEFAULT_TIMEOUT, null);
+    }
+
+    private TestInbox(
+            PubSubServer server,
+            InboxTables tables,
+            Supplier<Optional<TestEngine>> engine,
+            Duration timeout,
+            @Nullable String channelKey) {
         this.server = server;
         this.tables = tables;
+        this.engine = engine;
         this.timeout = timeout;
         this.channelKey = channelKey;
     }
 
     /** Returns a copy of this view whose {@code await} methods have the given timeout. */
     public TestInbox withTimeout(Duration timeout) {
-        return new TestInbox(server, tables, timeout, channelKey);
+        return new TestInbox(server, tables, engine, timeout, channelKey);
     }
 
     /**
@@ -58,12 +73,12 @@ public final class TestInbox {
      * to.
      */
     public TestInbox withChannel(String channelKey) {
-        return new TestInbox(server, tables, timeout, channelKey);
+        return new TestInbox(server, tables, engine, timeout, channelKey);
     }
 
     /**
      * Blocks until a message is {@code DONE}, {@code WAITING}, {@code PARKED} or {@code DISCARDED}, and returns that
-     * outcome.
+     * outcome. If a job has yet to create the receiver, that is a passing {@code WAITING}: call {@link #awaitIdle} first.
      *
      * @param messageId the Pub/Sub message id, as {@link PubSubServer#publish(String, String)} returns it
      * @throws AssertionError after the timeout, with the last error of a delivery that is being retried
@@ -86,6 +101,23 @@ public final class TestInbox {
         return waitFor(messageId, "state " + state, outcome -> outcome.state().equals(state));
     }
 
+    /**
+     * Blocks until no message is unacked or due, and no job is due or running. It covers all subscriptions and channels.
+     * Waiting and parked messages do not count, nor do timers and retries that are due later.
+     *
+     * @throws AssertionError after the timeout, with what is still busy
+     * @throws IllegalStateException if the tables can't be read, or the thread is interrupted
+     */
+    public void awaitIdle() {
+        PendingWork work = new PendingWork(server, tables.database());
+        Optional<TestEngine> clock = engine.get();
+        List<String> busy = Polling.until(
+                timeout, () -> work.describe(clock.map(TestEngine::now).orElseGet(Instant::now)), List::isEmpty);
+        if (!busy.isEmpty()) {
+            throw new AssertionError("Still busy after " + timeout + ":\n - " + String.join("\n - ", busy));
+        }
+    }
+
     private MessageOutcome waitFor(String messageId, String what, Predicate<MessageOutcome> condition) {
         Predicate<MessageOutcome> wanted =
                 condition.and(outcome -> channelKey == null || channelKey.equals(outcome.channelKey()));
@@ -103,7 +135,8 @@ public final class TestInbox {
 
     /**
      * Removes all messages from the server, all rows from the plugin's tables, and the dead-letter jobs of parked
-     * messages. Blocks until the tables stay empty. Process instances and deployments stay.
+     * messages. Blocks until the tables stay empty. Process instances and deployments stay; see {@link
+     * #resetWithInstances}.
      *
      * @throws IllegalStateException if the tables can't be emptied, or something keeps publishing
      */
@@ -118,5 +151,26 @@ public final class TestInbox {
             Polling.sleep(pause);
             empty = tables.deleteAll();
         }
+    }
+
+    /**
+     * Does what {@link #reset} does, and deletes all process and case instances with their jobs and history. It lets
+     * running jobs end first, and also removes what they publish. Deployments stay.
+     *
+     * @throws IllegalStateException if a job outlasts the timeout, something keeps starting instances, or no engine has
+     *     this view's data source
+     */
+    public void resetWithInstances() {
+        TestEngine found = engine.get()
+                .orElseThrow(() -> new IllegalStateException("No running engine has this data source. Pass"
+                        + " engine.getProcessEngineConfiguration().getDataSource(), and give each engine its own name"));
+        // Messages start instances, and instances publish messages, so repeat until neither is left.
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            reset();
+            if (!found.deleteInstances(timeout) && round > 0) {
+                return;
+            }
+        }
+        throw new IllegalStateException("The engine does not stay empty: something keeps starting instances");
     }
 }

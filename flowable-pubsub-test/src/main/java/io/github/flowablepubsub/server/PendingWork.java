@@ -1,0 +1,160 @@
+package io.github.flowablepubsub.server;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** Finds the work that the server, the plugin or the engine will do without further input. */
+record PendingWork(PubSubServer server, DataSource database) {
+
+    /** How long a wake-up gets that no table shows, such as one for a plain BPMN message. */
+    private static final Duration WAKE_UP = Duration.ofMillis(250);
+
+    private static final int MAX_NAMED = 5;
+
+    /**
+     * One kind of work in the database.
+     *
+     * @param columns what the failure shows of each row
+     * @param rows the rest of the query
+     */
+    private record Kind(String name, String columns, String rows) {}
+
+    private static final String MESSAGE = "i.MESSAGE_ID_, i.CHANNEL_KEY_, i.CORRELATION_KEY_, i.STATE_, i.REASON_";
+    private static final String JOB = "ID_, HANDLER_TYPE_, ELEMENT_ID_, PROCESS_INSTANCE_ID_, SCOPE_ID_";
+
+    /** An open message is due unless it, or an older one of its key, is in backoff. */
+    private static final Kind DUE = new Kind(
+            "due messages",
+            MESSAGE,
+            """
+            FLW_PUBSUB_INBOX i where (i.STATE_ = 'WAITING' and i.NEXT_ATTEMPT_ <= current_timestamp(6))
+                or (i.STATE_ = 'OPEN' and not exists (select 1 from FLW_PUBSUB_INBOX b
+                    where b.CHANNEL_KEY_ = i.CHANNEL_KEY_ and b.CHANNEL_TENANT_ID_ = i.CHANNEL_TENANT_ID_
+                        and b.ORDER_KEY_ = i.ORDER_KEY_ and b.PUBLISHED_AT_ <= i.PUBLISHED_AT_ and b.STATE_ = 'OPEN'
+                        and b.REASON_ <> 'IN_WORK' and b.NEXT_ATTEMPT_ > current_timestamp(6)))""");
+
+    /** The wake-up follows the commit of a subscription on another thread. A reply is not woken before its request is sent. */
+    private static final Kind WOKEN = new Kind(
+            "waiting messages that have a receiver now",
+            MESSAGE,
+            """
+            FLW_PUBSUB_INBOX i where i.STATE_ = 'WAITING' and i.REASON_ = 'NO_MATCH' and exists (
+                select 1 from FLW_PUBSUB_MATCH_KEY k join ACT_RU_EVENT_SUBSCR s
+                    on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
+                where k.INBOX_ID_ = i.ID_ and (i.TENANT_ID_ = '' or s.TENANT_ID_ = i.TENANT_ID_)
+                    and not exists (select 1 from ACT_RU_TIMER_JOB j where %1$s)
+                    and not exists (select 1 from ACT_RU_DEADLETTER_JOB j where %1$s))"""
+                    .formatted("j.EXECUTION_ID_ = s.EXECUTION_ID_ and j.HANDLER_TYPE_ = 'async-send-event'"));
+
+    private static final Kind TIMERS = new Kind("due timer jobs", JOB, "ACT_RU_TIMER_JOB where DUEDATE_ <= ?");
+
+    private static final List<Kind> KINDS = List.of(
+            DUE,
+            WOKEN,
+            TIMERS,
+            new Kind("running jobs", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is not null"),
+            new Kind("due jobs that no async executor has acquired", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is null"),
+            new Kind("history jobs", "ID_, HANDLER_TYPE_", "ACT_RU_HISTORY_JOB"));
+
+    /**
+     * Returns one line for each kind of pending work; empty if all is idle.
+     *
+     * @param now the engine's time, by which timers are due
+     */
+    List<String> describe(Instant now) {
+        List<String> pending = snapshot(now);
+        if (pending.isEmpty() && hasWaitingMessages()) {
+            Polling.sleep(WAKE_UP);
+            return snapshot(now.plus(WAKE_UP));
+        }
+        return pending;
+    }
+
+    /** Work moves between the server and the database, so the server must be unchanged while the database is read. */
+    private List<String> snapshot(Instant now) {
+        Map<String, SubscriptionStats> before = server.registry().stats();
+        List<String> inDatabase = inDatabase(Timestamp.from(now));
+        List<String> inServer = new ArrayList<>();
+        server.registry().stats().forEach((name, stats) -> {
+            if (stats.unacked() > 0) {
+                inServer.add("unacked messages of " + name + ": " + stats.unacked()
+                        + (stats.openStreams() == 0 ? ", and no client is connected to it" : ""));
+            } else if (before.containsKey(name) && before.get(name).acks() != stats.acks()) {
+                inServer.add("messages keep arriving on " + name);
+            }
+        });
+        return Stream.concat(inServer.stream(), inDatabase.stream()).toList();
+    }
+
+    /** Counts with one statement, because work that moves from table to table could slip between two. */
+    private List<String> inDatabase(Timestamp now) {
+        String sql = KINDS.stream()
+                .map(kind -> "(select count(*) from " + kind.rows() + ")")
+                .collect(Collectors.joining(", ", "select ", ""));
+        try (Connection connection = database.getConnection();
+                PreparedStatement query = prepare(connection, sql, now);
+                ResultSet counts = query.executeQuery()) {
+            counts.next();
+            List<String> lines = new ArrayList<>();
+            for (int i = 0; i < KINDS.size(); i++) {
+                long count = counts.getLong(i + 1);
+                if (count > 0) {
+                    lines.add(KINDS.get(i).name() + ": " + count + " " + examples(connection, KINDS.get(i), now));
+                }
+            }
+            return lines;
+        } catch (SQLException e) {
+            throw InboxTables.unreadable(e);
+        }
+    }
+
+    private static List<String> examples(Connection connection, Kind kind, Timestamp now) throws SQLException {
+        String sql = "select " + kind.columns() + " from " + kind.rows() + " limit " + MAX_NAMED;
+        try (PreparedStatement query = prepare(connection, sql, now);
+                ResultSet rows = query.executeQuery()) {
+            List<String> examples = new ArrayList<>();
+            while (rows.next()) {
+                StringJoiner row = new StringJoiner(" ");
+                for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
+                    String value = rows.getString(column);
+                    if (value != null) {
+                        row.add(value);
+                    }
+                }
+                examples.add(row.toString());
+            }
+            return examples;
+        }
+    }
+
+    private static PreparedStatement prepare(Connection connection, String sql, Timestamp now) throws SQLException {
+        PreparedStatement query = connection.prepareStatement(sql);
+        if (sql.contains(TIMERS.rows())) {
+            query.setTimestamp(1, now);
+        }
+        return query;
+    }
+
+    private boolean hasWaitingMessages() {
+        try (Connection connection = database.getConnection();
+                PreparedStatement query =
+                        connection.prepareStatement("select 1 from FLW_PUBSUB_INBOX where STATE_ = 'WAITING' limit 1");
+                ResultSet rows = query.executeQuery()) {
+            return rows.next();
+        } catch (SQLException e) {
+            throw InboxTables.unreadable(e);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.github.flowablepubsub.server;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.flowable.cmmn.api.CmmnEngineConfigurationApi;
+import org.flowable.common.engine.api.query.Query;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.common.engine.impl.persistence.entity.Entity;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.ProcessEngines;
+import org.flowable.job.api.Job;
+import org.flowable.job.service.impl.persistence.entity.JobEntity;
+
+/** The engine under test, with its case engine if it has one. */
+record TestEngine(ProcessEngine engine) {
+
+    /** One kind of instance, and how to delete one by its id. */
+    private record Instances(Query<?, ?> query, Consumer<String> delete) {}
+
+    /** Finds the engine that has this data source among those that Flowable has registered. */
+    static Optional<TestEngine> on(DataSource database) {
+        return ProcessEngines.getProcessEngines().values().stream()
+                .filter(engine -> Objects.equals(engine.getProcessEngineConfiguration().getDataSource(), database))
+                .findFirst()
+                .map(TestEngine::new);
+    }
+
+    /** Returns the time of the engine's clock, which a test may have moved. */
+    Instant now() {
+        return engine.getProcessEngineConfiguration().getClock().getCurrentTime().toInstant();
+    }
+
+    /**
+     * Deletes all process and case instances, with their jobs and history. Returns false if there were none.
+     *
+     * @throws IllegalStateException if that keeps failing until the timeout
+     */
+    boolean deleteInstances(Duration timeout) {
+        boolean found = false;
+        for (Instances kind : kinds()) {
+            for (long left = kind.query().count(); left > 0; left--) {
+                found = true;
+                Optional<RuntimeException> failure = Polling.until(timeout, () -> deleteOne(kind), Optional::isEmpty);
+                if (failure.isPresent()) {
+                    throw new IllegalStateException(
+                            "Can't delete the instances within " + timeout + ": " + failure.get().getMessage(),
+                            failure.get());
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Running instances come before their history. */
+    private List<Instances> kinds() {
+        List<Instances> kinds = new ArrayList<>();
+        kinds.add(new Instances(
+                engine.getRuntimeService().createProcessInstanceQuery().excludeSubprocesses(true),
+                id -> engine.getRuntimeService().deleteProcessInstance(id, "The test has ended")));
+        Object cases = engine.getProcessEngineConfiguration()
+                .getEngineConfigurations()
+                .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        if (cases instanceof CmmnEngineConfigurationApi cmmn) {
+            kinds.add(new Instances(
+                    cmmn.getCmmnRuntimeService().createCaseInstanceQuery(),
+                    cmmn.getCmmnRuntimeService()::deleteCaseInstance));
+            kinds.add(new Instances(
+                    cmmn.getCmmnHistoryService().createHistoricCaseInstanceQuery(),
+                    cmmn.getCmmnHistoryService()::deleteHistoricCaseInstance));
+        }
+        kinds.add(new Instances(
+                engine.getHistoryService().createHistoricProcessInstanceQuery().finished(),
+                engine.getHistoryService()::deleteHistoricProcessInstance));
+        return kinds;
+    }
+
+    /**
+     * Deletes an instance unless a job runs, which could outlive its instance and publish into the next test. The same
+     * transaction reads the jobs, so it fails if the executor acquires one of the instance's jobs meanwhile.
+     */
+    private Optional<RuntimeException> deleteOne(Instances kind) {
+        try {
+            return engine.getManagementService().executeCommand(context -> {
+                for (Job job : engine.getManagementService().createJobQuery().list()) {
+                    if (((JobEntity) job).getLockExpirationTime() != null) {
+                        return Optional.of(new IllegalStateException(
+                                "job " + job.getId() + " at " + job.getElementId() + " is still running"));
+                    }
+                }
+                kind.query().listPage(0, 1).forEach(found -> kind.delete().accept(((Entity) found).getId()));
+                return Optional.empty();
+            });
+        } catch (RuntimeException e) {
+            return Optional.of(e); // most likely a race with the executor
+        }
+    }
+}
