@@ -12,7 +12,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest
-@PubSubTopic(value = "orders", subscriptions = "orders-sub")
+@PubSubTopic
 class OrderTest {
 
     @Autowired
@@ -24,9 +24,11 @@ class OrderTest {
         inbox.awaitState(completion, "WAITING");
 
         publish("orderPlaced", "{\"orderId\": \"1\"}");
-        inbox.awaitState(completion, "DONE");
-        String reply = publish("invoiceCreated", "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}");
-        inbox.awaitState(reply, "DONE");
+        var request = pubSub.awaitPublished("invoice-requests", 1).get(0);
+        assertThat(request.getData().toStringUtf8()).isEqualTo("{\"orderId\":\"1\"}");
+
+        publish("invoiceCreated", "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}");
+        inbox.awaitIdle();
 
         assertThat(pubSub.published("invoice-requests")).hasSize(1);
         var task = tasks.createTaskQuery().taskDefinitionKey("archiveOrder").singleResult();

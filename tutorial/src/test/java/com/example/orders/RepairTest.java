@@ -22,7 +22,7 @@ import org.springframework.web.client.RestClient;
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {"spring.security.user.password=test", "spring.datasource.url=jdbc:h2:mem:repair"})
-@PubSubTopic(value = "orders", subscriptions = "orders-sub")
+@PubSubTopic
 class RepairTest {
 
     @LocalServerPort
@@ -48,7 +48,11 @@ class RepairTest {
 
         inbox.awaitState(broken, "DONE");
         var orders = runtime.createProcessInstanceQuery().variableValueEquals("orderId", "4716");
-        assertThat(orders.count()).isEqualTo(1);
+        String progress = api.get()
+                .uri("/instances/progress?q={id}", orders.singleResult().getId())
+                .retrieve()
+                .body(String.class);
+        assertThat(progress).contains("BPMNShape", "BPMNEdge", "Order completed");
     }
 
     private RestClient operator() {

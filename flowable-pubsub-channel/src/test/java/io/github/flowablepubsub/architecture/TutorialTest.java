@@ -25,6 +25,10 @@ class TutorialTest {
 
     private static final String PROCESS = "src/main/resources/processes/order.bpmn20.xml";
 
+    /** Matches the diagram, the ids of sequence flows, and the names of elements. */
+    private static final String LAYOUT =
+            "(?s)<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>| id=\"after-\\w+\"| name=\"[A-Z][\\w ]*\"";
+
     @Test
     void theStepsLeadToTheFinishedProject() throws IOException {
         Tutorial tutorial = new Tutorial();
@@ -32,6 +36,8 @@ class TutorialTest {
             tutorial.follow(step);
         }
         Map<String, String> finished = Tutorial.project("tutorial");
+        // The last step has the reader copy this model, which may add only what a diagram needs.
+        finished.put(PROCESS, finished.get(PROCESS).replaceAll(LAYOUT, ""));
 
         tutorial.files.keySet().removeIf(file -> file.endsWith("Application.java"));
         tutorial.files.forEach((file, text) -> assertThat(finished.get(file))
