@@ -25,15 +25,28 @@ record GeneratedModel(List<Block> blocks) {
     }
 
     String xml(String key) {
-        StringBuilder xml = new StringBuilder("<startEvent id=\"start\"/>");
-        String previous = "start";
+        return Models.definitions(
+                key,
+                "<startEvent id=\"start\"/>" + after("start", "") + Models.userTask("finished")
+                        + Bpmn.path(end(""), "finished"));
+    }
+
+    /** Returns the blocks as successors of an element. Their ids begin with the prefix. */
+    String after(String first, String prefix) {
+        StringBuilder xml = new StringBuilder();
+        String previous = first;
         for (int i = 0; i < blocks.size(); i++) {
             String elements = "<manualTask id=\"#in\"/><manualTask id=\"#out\"/>" + Bpmn.path(previous, "#in")
                     + elements(blocks.get(i));
-            xml.append(elements.replace("#", "b" + i));
-            previous = "b" + i + "out";
+            xml.append(elements.replace("#", prefix + "b" + i));
+            previous = prefix + "b" + i + "out";
         }
-        return Models.definitions(key, xml + Models.userTask("finished") + Bpmn.path(previous, "finished"));
+        return xml.toString();
+    }
+
+    /** Returns the id of the last element. */
+    String end(String prefix) {
+        return prefix + "b" + (blocks.size() - 1) + "out";
     }
 
     /** Elements between {@code #in} and {@code #out}; # stands for the block's id. */
@@ -61,7 +74,11 @@ record GeneratedModel(List<Block> blocks) {
             case INTERRUPTING_EVENT_SUB_PROCESS -> withEventSubProcess(first, block.second, true);
             case NON_INTERRUPTING_EVENT_SUB_PROCESS -> withEventSubProcess(first, block.second, false);
             case CALL_ACTIVITY ->
-                "<callActivity id=\"#a\" calledElement=\"called-%s\" flowable:inheritVariables=\"true\"/>"
+                """
+                <callActivity id="#a" calledElement="called-%s"><extensionElements>
+                  <flowable:in sourceExpression="${auftragId}" target="auftragId"/><flowable:out source="text" target="text"/>
+                </extensionElements></callActivity>
+                """
                                 .formatted(block.first)
                         + traced("#a")
                         + straight

@@ -1,5 +1,18 @@
 package io.github.flowablepubsub.delivery;
 
+import net.jqwik.api.lifecycle.AfterProperty;
+import java.util.function.Supplier;
+import java.util.Set;
+import java.util.Random;
+import java.util.HashSet;
+import java.util.Comparator;
+import java.util.Collections;
+import java.util.ArrayList;
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.correlation.CaseTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,8 +40,9 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.delegate.JavaDelegate;
 
-/** Generated models and interleavings end as {@link SequentialReference} does. More cases: {@code -Djqwik.tries.default=2000}. */
+/** Generated models and interleavings end as {@link SequentialReference} does. More cases: {@code -Djqwik.tries.default=2000}. Another database: {@code -Dordering.database=POSTGRES}, or {@code MYSQL}. */
 @Tag("one-at-a-time")
+@Tag("one-per-instance")
 @Tag("extended")
 class OrderingPropertyTest {
     private static final List<String> EVENTS = List.of("a", "b", "c", "d");
@@ -40,13 +54,25 @@ class OrderingPropertyTest {
     private static final List<String> expected = new CopyOnWriteArrayList<>();
     private static final List<String> actual = new CopyOnWriteArrayList<>();
     private static final AtomicInteger cases = new AtomicInteger();
+
+    /** The ids of the messages, in the order in which their attempts have ended. A delivery has its instance locked then. */
+    private static final List<String> attempts = new CopyOnWriteArrayList<>();
+
     private static Lab lab;
     private static SequentialReference reference;
+
+    /** Null where the order of arrival counts, which two subscribers would not keep. */
+    private Node second;
 
     @BeforeContainer
     static void startEngines() {
         reference = new SequentialReference(EVENTS, traceTo(expected));
-        lab = Lab.start(TestDatabase.H2, Map.of("trace", traceTo(actual)));
+        String kind = System.getProperty("ordering.database", "H2");
+        lab = Lab.start(
+                kind.equals("MYSQL") ? OnMySql.create() : TestDatabase.valueOf(kind).create(),
+                Map.of("trace", traceTo(actual)),
+                settings -> settings.setTracing(new AttemptOrder()),
+                Engines::configure);
         for (String event : EVENTS) {
             lab.node
                     .deployEvents(Map.of(event + ".event", Models.event(event)))
@@ -55,10 +81,26 @@ class OrderingPropertyTest {
         lab.channel("orders", "{\"cardinality\": \"one\"}", "{\"jsonField\": \"type\"}");
     }
 
+    private static final class AttemptOrder implements Tracing {
+        @Override
+        public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
+            T outcome = work.get();
+            attempts.add(messageId);
+            return outcome;
+        }
+    }
+
     @AfterContainer
     static void stopEngines() {
         lab.close();
         reference.close();
+    }
+
+    @AfterProperty
+    void stopSecondNode() {
+        if (second != null) {
+            second.close();
+        }
     }
 
     private static JavaDelegate traceTo(List<String> trace) {
@@ -95,6 +137,7 @@ class OrderingPropertyTest {
     void theOldestMessageWithAReceiverIsDeliveredNext(
             @ForAll("models") GeneratedModel model, @ForAll("steps") List<String> steps) {
         String order = "order" + cases.incrementAndGet();
+        Stream.of(reference.engine, lab.node.engine).forEach(Engines::deleteInstances);
         expected.clear();
         actual.clear();
         reference.begin(order, model.xml(order));
@@ -113,6 +156,77 @@ class OrderingPropertyTest {
             assertThat(actual).as("%s with %s", model, steps).isEqualTo(expected);
             assertThat(states(order)).as("%s with %s", model, steps).isEqualTo(reference.states());
         });
+    }
+
+    @Provide
+    Arbitrary<ParallelModel> parallelModels() {
+        Arbitrary<ParallelModel> processes = Combinators.combine(
+                        models().filter(model -> model.blocks().size() <= 2).list().ofMinSize(2).ofMaxSize(3),
+                        Arbitraries.of(0, 0, 2, 3),
+                        Arbitraries.of("", "parallelGateway", "inclusiveGateway"))
+                .as(ParallelModel.Process::new);
+        Arbitrary<ParallelModel> cases = Combinators.combine(
+                        Arbitraries.of(ParallelModel.Wait.class).list().ofMinSize(2).ofMaxSize(4),
+                        Arbitraries.of(ParallelModel.Sentry.class))
+                .as(ParallelModel.Case::new);
+        return CaseTest.isThere() ? Arbitraries.oneOf(processes, cases) : processes;
+    }
+
+    @Provide
+    Arbitrary<Engines.Settings> settings() {
+        return Combinators.combine(Arbitraries.of(false, true), Arbitraries.of(true, false))
+                .as(Engines.Settings::new);
+    }
+
+    @Property(seed = "4712", shrinking = ShrinkingMode.OFF)
+    void simultaneousMessagesEndAsIfTheyCameOneAtATime(
+            @ForAll("parallelModels") ParallelModel model,
+            @ForAll("settings") Engines.Settings settings,
+            @ForAll boolean early,
+            @ForAll long shuffling) {
+        String order = "order" + cases.incrementAndGet();
+        if (second == null) {
+            second = lab.anotherNode();
+        }
+        Stream.of(reference.engine, lab.node.engine).forEach(Engines::deleteInstances);
+        Stream.of(reference.engine, lab.node.engine, second.engine).forEach(engine -> Engines.apply(settings, engine));
+        attempts.clear();
+        List<ParallelModel.Message> messages = new ArrayList<>(model.messages());
+        Collections.shuffle(messages, new Random(shuffling));
+        String ofOrder = "CORRELATION_KEY_ like '" + order + "-%'";
+
+        Engines.deployAndStart(model, order, reference.engine);
+        if (!early) {
+            Engines.deployAndStart(model, order, lab.node.engine);
+        }
+        for (int i = 0; i < messages.size(); i++) {
+            lab.publish("orders", Bpmn.body(messages.get(i).event(), order + messages.get(i).keySuffix(), "m" + i));
+        }
+        if (early) {
+            soon().until(() -> lab.inbox.rows(ofOrder + " and STATE_ = 'WAITING'").size() == messages.size());
+            Engines.deployAndStart(model, order, lab.node.engine);
+        }
+
+        Set<Long> replayed = new HashSet<>();
+        soon().untilAsserted(() -> {
+            List<InboxTable.Row> rows = lab.inbox.rows(ofOrder);
+            assertThat(rows).hasSameSizeAs(messages).noneMatch(row -> row.state().equals("OPEN"));
+            rows.stream()
+                    .filter(row -> row.state().equals("DONE") && replayed.add(row.id()))
+                    .sorted(Comparator.comparingInt(row -> attempts.lastIndexOf(row.messageId())))
+                    .forEach(OrderingPropertyTest::replay);
+            List<String> expectedState = Engines.state(reference.database);
+            rows.stream().filter(row -> row.state().equals("WAITING")).forEach(row -> assertThat(reference.takes(row.eventKey(), row.correlationKey()))
+                    .as("%s has a receiver in %s", row, model)
+                    .isFalse());
+            assertThat(Engines.state(lab.database)).as("%s with %s", model, settings).isEqualTo(expectedState);
+            assertThat(rows).filteredOn(row -> row.state().equals("PARKED")).allMatch(row -> "AMBIGUOUS".equals(row.reason()));
+        });
+    }
+
+    private static void replay(InboxTable.Row row) {
+        String text = row.payload().replaceAll(".*\"(m\\d+)\".*", "$1");
+        reference.deliver(row.eventKey(), row.correlationKey(), text);
     }
 
     private static void play(String order, List<String> steps) {

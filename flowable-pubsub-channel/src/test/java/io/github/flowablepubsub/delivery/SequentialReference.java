@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.ArrayList;
@@ -20,7 +22,8 @@ import org.flowable.eventregistry.model.EventModel;
 
 /** The ordering rule on stock Flowable, on one thread: after each step, the oldest message that has a receiver is delivered. */
 final class SequentialReference implements AutoCloseable {
-    private final ProcessEngine engine;
+    final Database database = TestDatabase.H2.create();
+    final ProcessEngine engine;
     private final EventRegistryEngineConfiguration registry;
     private final List<String> events = new ArrayList<>();
     private final List<String> states = new ArrayList<>();
@@ -28,7 +31,8 @@ final class SequentialReference implements AutoCloseable {
 
     SequentialReference(List<String> eventKeys, JavaDelegate trace) {
         ProcessEngineConfigurationImpl configuration = new StandaloneProcessEngineConfiguration();
-        TestDatabase.H2.create().configure(configuration);
+        database.configure(configuration);
+        Engines.configure(configuration);
         configuration.setDatabaseSchemaUpdate("true");
         configuration.setEngineName("reference");
         configuration.setEnableConfiguratorServiceLoader(false);
@@ -71,31 +75,44 @@ final class SequentialReference implements AutoCloseable {
 
     private void deliverAll() {
         for (int i = 0; i < events.size(); i++) {
-            long receivers = states.get(i).equals("WAITING") ? receivers(events.get(i)) : 0;
+            long receivers = states.get(i).equals("WAITING") ? receivers(events.get(i), order) : 0;
             if (receivers > 1) {
                 states.set(i, "PARKED");
             } else if (receivers == 1) {
                 states.set(i, "DONE");
-                deliver(i);
+                deliver(events.get(i), order, "m" + i);
                 deliverAll();
                 return;
             }
         }
     }
 
-    private long receivers(String event) {
+    /** Returns whether a process or case would take this event now. An unavailable listener subscribes, and takes none. */
+    boolean takes(String event, String key) {
+        String hash = registry.getEventRegistry().generateKey(Map.of("auftragId", key));
+        String available = CaseTest.isThere()
+                ? " and not exists (select 1 from ACT_CMMN_RU_PLAN_ITEM_INST i where i.ID_ = s.SUB_SCOPE_ID_ and i.STATE_ = 'unavailable')"
+                : "";
+        return database.count(
+                        "ACT_RU_EVENT_SUBSCR s",
+                        "EVENT_TYPE_ = '" + event + "' and CONFIGURATION_ = '" + hash + "'" + available)
+                > 0;
+    }
+
+    private long receivers(String event, String key) {
         return engine.getRuntimeService()
                 .createEventSubscriptionQuery()
                 .eventType(event)
-                .configuration(registry.getEventRegistry().generateKey(Map.of("auftragId", order)))
+                .configuration(registry.getEventRegistry().generateKey(Map.of("auftragId", key)))
                 .count();
     }
 
-    private void deliver(int index) {
-        EventModel model = registry.getEventRepositoryService().getEventModelByKey(events.get(index));
+    /** Passes an event to Flowable's own consumers. */
+    void deliver(String event, String key, String text) {
+        EventModel model = registry.getEventRepositoryService().getEventModelByKey(event);
         List<EventPayloadInstance> payload = List.of(
-                new EventPayloadInstanceImpl(model.getPayload("auftragId"), order),
-                new EventPayloadInstanceImpl(model.getPayload("text"), "m" + index));
+                new EventPayloadInstanceImpl(model.getPayload("auftragId"), key),
+                new EventPayloadInstanceImpl(model.getPayload("text"), text));
         registry.getEventRegistry()
                 .sendEventToConsumers(new FlowableEventRegistryEvent(new EventInstanceImpl(model.getKey(), payload)));
     }

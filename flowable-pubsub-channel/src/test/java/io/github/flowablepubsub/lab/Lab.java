@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.lab;
 
+import java.util.function.Consumer;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -31,8 +32,10 @@ public final class Lab implements AutoCloseable {
 
     private final Map<Object, Object> beans;
     private final UnaryOperator<PubSubSettings> moreSettings;
+    private final Consumer<ProcessEngineConfigurationImpl> moreConfiguration;
 
-    private Lab(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings) {
+    private Lab(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings, Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
+        this.moreConfiguration = moreConfiguration;
         this.database = database;
         this.beans = beans;
         this.moreSettings = moreSettings;
@@ -55,7 +58,11 @@ public final class Lab implements AutoCloseable {
     }
 
     public static Lab start(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings) {
-        return new Lab(database, beans, moreSettings);
+        return start(database, beans, moreSettings, engine -> {});
+    }
+
+    public static Lab start(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings, Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
+        return new Lab(database, beans, moreSettings, moreConfiguration);
     }
 
     /** One more node on the same; the caller closes it, before the laboratory. */
@@ -79,6 +86,7 @@ public final class Lab implements AutoCloseable {
         configuration.setBeans(new HashMap<>(beans));
         configuration.setEventRegistryConfigurator(
                 new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
+        moreConfiguration.accept(configuration);
     }
 
     /** Topic and subscription {@code key-sub}, and a channel on it. */

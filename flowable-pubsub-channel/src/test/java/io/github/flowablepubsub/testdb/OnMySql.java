@@ -36,6 +36,16 @@ public final class OnMySql implements ExecutionCondition, InvocationInterceptor,
         return Optional.of(MySqlServer.url());
     }
 
+    /** Creates an empty database on MySQL, for a test that JUnit Jupiter does not run. */
+    public static Database create() {
+        boolean before = ACTIVE.getAndSet(true);
+        try {
+            return TestDatabase.MARIADB.create();
+        } finally {
+            ACTIVE.set(before);
+        }
+    }
+
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         if (MySqlServer.PROGRAM.isPresent()) {

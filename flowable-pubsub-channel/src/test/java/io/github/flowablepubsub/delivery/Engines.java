@@ -1,0 +1,111 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.testdb.Database;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.flowable.cmmn.engine.CmmnEngineConfiguration;
+import org.flowable.cmmn.engine.configurator.CmmnEngineConfigurator;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.impl.cfg.PerformanceSettings;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+
+/** Does the same to an engine with the plugin and to a stock one. Each has a CMMN engine if the class path does. */
+final class Engines {
+
+    /** The engine settings that change what Flowable caches or counts. */
+    record Settings(boolean eagerFetching, boolean relationshipCounts) {}
+
+    private Engines() {}
+
+    static void configure(ProcessEngineConfigurationImpl engine) {
+        engine.setAsyncExecutorActivate(false); // jobs would race with deliveries
+        engine.setIdGenerator(new StrongUuidGenerator());
+        if (CaseTest.isThere()) {
+            Cases.addTo(engine);
+        }
+    }
+
+    static void apply(Settings settings, ProcessEngine engine) {
+        PerformanceSettings performance =
+                ((ProcessEngineConfigurationImpl) engine.getProcessEngineConfiguration()).getPerformanceSettings();
+        performance.setEnableEagerExecutionTreeFetching(settings.eagerFetching());
+        performance.setEnableExecutionRelationshipCounts(settings.relationshipCounts());
+    }
+
+    static void deployAndStart(ParallelModel model, String order, ProcessEngine engine) {
+        if (model instanceof ParallelModel.Case) {
+            Cases.deployAndStart(model.xml(order), order, engine);
+        } else {
+            engine.getRepositoryService()
+                    .createDeployment()
+                    .addString("p.bpmn20.xml", model.xml(order))
+                    .deploy();
+            engine.getRuntimeService().startProcessInstanceByKey(order, Map.of("auftragId", order));
+        }
+    }
+
+    static void deleteInstances(ProcessEngine engine) {
+        if (CaseTest.isThere()) {
+            Cases.terminateAll(engine);
+        }
+        engine.getRuntimeService().createProcessInstanceQuery().excludeSubprocesses(true).list().stream()
+                .forEach(instance -> engine.getRuntimeService().deleteProcessInstance(instance.getId(), "test"));
+    }
+
+    /** Returns the rows of all running instances, without their ids. */
+    static List<String> state(Database database) {
+        Stream<String> ofProcesses = Stream.of(
+                "'variable ', NAME_, ' ', TYPE_, ' ', case when TYPE_ = 'string' then TEXT_ else '' end) from ACT_RU_VARIABLE",
+                "'token ', coalesce(ACT_ID_, 'instance'), case when IS_ACTIVE_ then '' else ' inactive' end) from ACT_RU_EXECUTION",
+                "'task ', TASK_DEF_KEY_) from ACT_RU_TASK",
+                "'job ', HANDLER_TYPE_, ' ', coalesce(ELEMENT_ID_, '')) from ACT_RU_JOB",
+                "'timer ', ELEMENT_ID_) from ACT_RU_TIMER_JOB",
+                "'subscription ', EVENT_TYPE_, ' ', CONFIGURATION_) from ACT_RU_EVENT_SUBSCR");
+        Stream<String> ofCases = CaseTest.isThere()
+                ? Stream.of(
+                        "'case ', STATE_) from ACT_CMMN_RU_CASE_INST",
+                        "'plan item ', ELEMENT_ID_, ' ', STATE_) from ACT_CMMN_RU_PLAN_ITEM_INST")
+                : Stream.empty();
+        return Stream.concat(ofProcesses, ofCases)
+                .flatMap(query -> database.strings("select concat(" + query).stream())
+                .sorted()
+                .toList();
+    }
+
+    /** Loaded only if there is a CMMN engine. */
+    private static final class Cases {
+
+        static void addTo(ProcessEngineConfigurationImpl engine) {
+            CmmnEngineConfiguration cmmn = new CmmnEngineConfiguration();
+            cmmn.setDisableEventRegistry(true); // it uses the process engine's, as under Spring Boot
+            cmmn.setDisableIdmEngine(true);
+            cmmn.setIdGenerator(new StrongUuidGenerator());
+            engine.addConfigurator(new CmmnEngineConfigurator().setCmmnEngineConfiguration(cmmn));
+        }
+
+        static void deployAndStart(String xml, String order, ProcessEngine engine) {
+            of(engine).getCmmnRepositoryService().createDeployment().addString("c.cmmn", xml).deploy();
+            of(engine)
+                    .getCmmnRuntimeService()
+                    .createCaseInstanceBuilder()
+                    .caseDefinitionKey(order)
+                    .variable("auftragId", order)
+                    .start();
+        }
+
+        static void terminateAll(ProcessEngine engine) {
+            var cases = of(engine).getCmmnRuntimeService();
+            cases.createCaseInstanceQuery().list().forEach(instance -> cases.terminateCaseInstance(instance.getId()));
+        }
+
+        private static CmmnEngineConfiguration of(ProcessEngine engine) {
+            return (CmmnEngineConfiguration) engine.getProcessEngineConfiguration()
+                    .getEngineConfigurations()
+                    .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        }
+    }
+}
