@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.bench;
 
+import io.github.flowablepubsub.correlation.PendingMessage;
 import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.correlation.Correlator;
@@ -29,7 +30,7 @@ final class Nothing extends Correlator {
     }
 
     @Override
-    public Outcome correlate(ParsedMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(PendingMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
         return new Outcome.Delivered(Triggered.NONE);
     }

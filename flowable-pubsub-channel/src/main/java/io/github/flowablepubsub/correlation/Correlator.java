@@ -74,8 +74,8 @@ public class Correlator {
     }
 
     /** Prepares a message for the methods that search for its receivers. Reads nothing yet. */
-    public ParsedMessage parseOnce(RegisteredChannel channel, Incoming message) {
-        return reader.parseOnce(channel, message);
+    public PendingMessage parseOnce(RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince) {
+        return new PendingMessage(reader.parseOnce(channel, message), waitingSince);
     }
 
     public InstanceTurns turns() {
@@ -102,12 +102,12 @@ public class Correlator {
      * @throws InstanceBusyException if another delivery runs in one of the instances
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Outcome correlate(ParsedMessage parsed, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
-        RegisteredChannel channel = parsed.channel();
-        Incoming message = parsed.incoming();
+    public Outcome correlate(PendingMessage pending, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+        RegisteredChannel channel = pending.parsed().channel();
+        Incoming message = pending.parsed().incoming();
         return traced(channel, message, () -> {
             locks.beginSearch();
-            Found found = underLocks(locks, () -> findWithCurrentDefinitions(parsed, locks), Found::receivers);
+            Found found = underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
             }
@@ -115,7 +115,7 @@ public class Correlator {
                 beforeDelivery.run();
                 ReadResult withBody = reader.readWithBody(channel, message);
                 locks.beginSearch();
-                found = underLocks(locks, () -> find(channel, withBody, locks), Found::receivers);
+                found = underLocks(locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
             return found.rejection() == null ? deliver(found, beforeDelivery) : found.rejection();
         });
@@ -152,12 +152,12 @@ public class Correlator {
      * Finds the message's receivers. If there are none, refreshes the event definitions and searches again if they
      * changed.
      */
-    private Found findWithCurrentDefinitions(ParsedMessage message, InstanceLocks locks) {
+    private Found findWithCurrentDefinitions(PendingMessage message, InstanceLocks locks) {
         long changes = definitions.changes();
         Found found = find(message, locks);
         if (found.deliveries().isEmpty()) {
             definitions.refresh();
-            ReadResult unused = message.result(); // reloads the event definition, which may raise changes()
+            ReadResult unused = message.parsed().result(); // reloads the event definition, which may raise changes()
             return changes == definitions.changes() ? found : find(message, locks);
         }
         return found;
@@ -185,13 +185,13 @@ public class Correlator {
      *
      * @param locks those of the delivery that is to follow; null if none is
      */
-    private Found find(ParsedMessage message, @Nullable InstanceLocks locks) {
-        return find(message.channel(), message.result(), locks);
+    private Found find(PendingMessage message, @Nullable InstanceLocks locks) {
+        return find(message.parsed().channel(), message.parsed().result(), message.waitingSince(), locks);
     }
 
-    private Found find(RegisteredChannel channel, ReadResult reading, @Nullable InstanceLocks locks) {
+    private Found find(RegisteredChannel channel, ReadResult reading, @Nullable OffsetDateTime waitingSince, @Nullable InstanceLocks locks) {
         if (reading instanceof ReadResult.Events events) {
-            Found found = find(events.events(), channel.config(), events.events().size() == 1 ? locks : null);
+            Found found = find(events.events(), channel.config(), waitingSince, events.events().size() == 1 ? locks : null);
             Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
@@ -203,7 +203,7 @@ public class Correlator {
         return new Found(Outcome.undelivered(Reason.FILTERED, ""));
     }
 
-    private Found find(List<EventInstance> events, ChannelConfig channel, @Nullable InstanceLocks locks) {
+    private Found find(List<EventInstance> events, ChannelConfig channel, @Nullable OffsetDateTime waitingSince, @Nullable InstanceLocks locks) {
         List<Delivery> deliveries = new ArrayList<>();
         List<Route> unclaimed = new ArrayList<>();
         for (EventInstance event : events) {
@@ -226,7 +226,7 @@ public class Correlator {
             if (!choice.ambiguous().isEmpty()) {
                 return new Found(Outcome.undelivered(Reason.AMBIGUOUS, choice.describe(receivers::details)));
             }
-            choice.withoutSkipped(policy, receivers::isSuspended)
+            choice.withoutSkipped(policy, waitingSince, receivers::isSuspended)
                     .forEach(to -> deliveries.add(new Delivery(route, to)));
         }
         for (Delivery delivery : deliveries) {
@@ -342,7 +342,7 @@ public class Correlator {
      * Returns why a message would have to wait now: {@code SUSPENDED}, or {@code NO_MATCH} for any other cause; null if
      * a delivery is worth attempting. Changes nothing.
      */
-    public @Nullable Reason reasonToWait(ParsedMessage message) {
+    public @Nullable Reason reasonToWait(PendingMessage message) {
         Found found = find(message, null);
         Reason rejection = found.rejection() == null ? null : found.rejection().reason();
         if (rejection == Reason.AMBIGUOUS
@@ -445,7 +445,7 @@ public class Correlator {
 
     /** Returns why a message with this reading could not be delivered now; null if it could. Changes nothing. */
     public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading) {
-        return find(channel, reading, null).rejection();
+        return find(channel, reading, null, null).rejection();
     }
 
     /** All subscriptions that match an event now, start events included. Changes nothing. */

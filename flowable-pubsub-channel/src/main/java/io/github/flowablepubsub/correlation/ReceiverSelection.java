@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
+import org.jspecify.annotations.Nullable;
+import java.time.OffsetDateTime;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.inbox.Subscription;
@@ -56,13 +58,21 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
     /**
      * Returns the chosen receivers, without the suspended ones if the channel broadcasts without a buffer and another one is active. Such a channel promises a message only to those that listen when it arrives.
      */
-    List<EventSubscription> withoutSkipped(ChannelPolicy policy, Predicate<EventSubscription> suspended) {
+    List<EventSubscription> withoutSkipped(ChannelPolicy policy, @Nullable OffsetDateTime waitingSince, Predicate<EventSubscription> suspended) {
         if (chosen.size() < 2 || policy.cardinality() != Cardinality.ALL || buffers(policy)) {
             return chosen;
         }
         List<EventSubscription> active =
                 chosen.stream().filter(suspended.negate()).toList();
-        return active.isEmpty() ? chosen : active;
+        // A message that waits for a suspended instance is not taken from it by receivers that subscribe later.
+        boolean promised = waitingSince != null
+                && chosen.stream().anyMatch(each -> Receivers.instance(each) != null && existedAt(each, waitingSince))
+                && active.stream().noneMatch(each -> existedAt(each, waitingSince));
+        return active.isEmpty() || promised ? chosen : active;
+    }
+
+    private static boolean existedAt(EventSubscription subscription, OffsetDateTime time) {
+        return !subscription.getCreated().toInstant().isAfter(time.toInstant());
     }
 
     private static boolean buffers(ChannelPolicy policy) {

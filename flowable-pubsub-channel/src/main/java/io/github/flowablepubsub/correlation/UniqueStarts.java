@@ -35,6 +35,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class UniqueStarts {
 
+    /*
+     * The page sizes of the query for a running instance. They differ because H2 answers a repeated query from its
+     * cache, which may miss what the lock's last holder has just committed.
+     */
+    private static final int BEFORE_LOCK = 1;
+    private static final int UNDER_LOCK = 2;
+
     private final Receivers receivers;
 
     UniqueStarts(Receivers receivers) {
@@ -88,7 +95,7 @@ final class UniqueStarts {
             }
             return false;
         }
-        String running = runningDefinition(start, event, unique);
+        String running = runningDefinition(start, event, unique, UNDER_LOCK);
         if (running != null && mayReceive(start, running, event)) {
             throw new LostRaceException("Another transaction has just started the unique instance " + name);
         } else if (running != null) {
@@ -133,19 +140,19 @@ final class UniqueStarts {
     }
 
     /** Returns the definition id of the running instance of a unique start; null if none is running. */
-    private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique) {
-        String running = runningWithReference(start, event, unique);
+    private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
+        String running = runningWithReference(start, event, unique, page);
         Collection<EventPayloadInstance> present = MessageKeys.present(event);
         if (running != null || present.size() == unique.getParameterInstances().size()) {
             return running;
         }
         // Instances started by earlier releases have a reference id without the blank parameters.
-        return runningWithReference(start, event, receivers.keyOf(present));
+        return runningWithReference(start, event, receivers.keyOf(present), page);
     }
 
-    private @Nullable String runningWithReference(EventSubscription start, EventInstance event, CorrelationKey unique) {
+    private @Nullable String runningWithReference(EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
         if (Receivers.isCase(start)) {
-            return receivers.cases().runningDefinition(start, event, unique);
+            return receivers.cases().runningDefinition(start, event, unique, page);
         }
         ProcessInstanceQuery query = receivers
                 .engine()
@@ -156,7 +163,7 @@ final class UniqueStarts {
                 .processInstanceReferenceType(ReferenceTypes.EVENT_PROCESS);
         String tenant = Receivers.tenant(start, event);
         query = tenant.isEmpty() ? query.processInstanceWithoutTenantId() : query.processInstanceTenantId(tenant);
-        return query.listPage(0, 1).stream()
+        return query.listPage(0, page).stream()
                 .map(ProcessInstance::getProcessDefinitionId)
                 .findFirst()
                 .orElse(null);
@@ -168,7 +175,7 @@ final class UniqueStarts {
      */
     boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
         String running =
-                isUnique(subscription) ? runningDefinition(subscription, event, receivers.wholeKey(event)) : null;
+                isUnique(subscription) ? runningDefinition(subscription, event, receivers.wholeKey(event), BEFORE_LOCK) : null;
         return running != null && mayReceive(subscription, running, event);
     }
 

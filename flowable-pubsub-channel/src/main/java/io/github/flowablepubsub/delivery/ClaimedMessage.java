@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.PendingMessage;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -33,7 +34,7 @@ final class ClaimedMessage {
     private final BodyReservation memory;
 
     private @Nullable Incoming incoming;
-    private @Nullable ParsedMessage parsed;
+    private @Nullable PendingMessage parsed;
 
     ClaimedMessage(DeliveryContext context, RegisteredChannel channel, InboxRow row, BodyReservation memory) {
         this.context = context;
@@ -69,9 +70,9 @@ final class ClaimedMessage {
         return incoming;
     }
 
-    ParsedMessage parse(InboxSession session) {
+    PendingMessage parse(InboxSession session) {
         if (parsed == null) {
-            parsed = correlator.parseOnce(channel, load(session));
+            parsed = correlator.parseOnce(channel, load(session), row.waiting() == null ? null : row.waitingSince());
         }
         return parsed;
     }
@@ -85,7 +86,7 @@ final class ClaimedMessage {
     Optional<Outcome> outcomeWithoutSearch(InboxSession session) {
         if (row.expired()
                 && new Expiry(session, row, channel)
-                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(parse(session), time))) {
+                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(parse(session).parsed(), time))) {
             String event = String.valueOf(row.eventKey());
             return Optional.of(
                     row.reason() == Reason.NO_EVENT_DEFINITION
@@ -120,7 +121,7 @@ final class ClaimedMessage {
         memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
         try {
             Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
-            return correlator.reasonToWait(correlator.parseOnce(channel, olderMessage)) == null;
+            return correlator.reasonToWait(correlator.parseOnce(channel, olderMessage, message.waitingSince())) == null;
         } catch (RuntimeException | LinkageError e) {
             return true;
         }

@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the successors of a row in backoff out of the sweep's pages, by removing their next attempt. The worker that
- * finishes that row goes on to them. If it does not, because its node stops or SQL has removed the row, a scan finds
- * their lane. Confined to the sweep thread.
+ * Keeps the successors of a row in backoff out of the sweep's pages, by removing their next attempt. The transaction
+ * that finishes a row schedules the next. If SQL removes the row instead, a scan finds their lane. Confined to the sweep thread.
  */
 final class UnscheduledRows {
 

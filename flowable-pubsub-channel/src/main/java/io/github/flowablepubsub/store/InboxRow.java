@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason null also if the column holds a value that does not apply to an open row, such as one set by manual SQL
  * @param payload null, like {@code payloadBytes}, if the body exceeds {@link #SMALL_BODY}; see {@link #incoming}
  * @param hasError whether {@code LAST_ERROR_} is set: the row was attempted before, or stored without its keys
- * @param more whether the lane has another open row
+ * @param successor null if the lane has no other open row; the id of the next one if that is unscheduled; otherwise 0
  */
 @SuppressWarnings("ArrayRecordComponent") // rows are never compared
 @Internal
@@ -53,7 +53,7 @@ public record InboxRow(
         @Nullable OffsetDateTime waitingSince,
         @Nullable OffsetDateTime alarmedAt,
         OthersWaiting othersWaiting,
-        Boolean more,
+        @Nullable Long successor,
         OffsetDateTime now,
         Long bodyBytes,
         @Nullable String dedupKey,
@@ -75,6 +75,11 @@ public record InboxRow(
     /** Whether an older message of the same event waits in this lane. */
     public boolean blocked() {
         return othersWaiting == OthersWaiting.OLDER_OF_SAME_EVENT;
+    }
+
+    /** Returns whether the lane has another open row. */
+    public boolean more() {
+        return successor != null;
     }
 
     public Lane lane() {

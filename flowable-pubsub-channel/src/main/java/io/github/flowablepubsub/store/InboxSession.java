@@ -114,11 +114,16 @@ public final class InboxSession {
     }
 
     /**
-     * Writes the result of a delivery attempt. Requires the lock of the row's lane.
+     * Writes the result of a delivery attempt. Requires the lock of the row's lane. A row that leaves the open ones
+     * schedules its successor, so that any sweep finds the lane if this worker does not go on.
      *
      * @return false if the row has changed since it was read; the caller must roll back
      */
     public boolean change(InboxRow row, RowChange change) {
+        Long successor = row.successor();
+        if (change.state() != MessageState.OPEN && successor != null && successor != 0) {
+            inbox().schedule(successor);
+        }
         int attempts = row.attemptsAfter(change);
         return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
     }

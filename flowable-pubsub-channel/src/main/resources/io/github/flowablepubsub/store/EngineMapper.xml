@@ -79,8 +79,9 @@
         order by ID_ limit 5
     </select>
 
+    <!-- Without their ids: a suspended receiver holds up messages for others too, which must be woken even if the first ends it. -->
     <select id="subscribed" resultType="io.github.flowablepubsub.store.EngineMapper$Subscribed" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
-        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, ID_ from
+        select EVENT_TYPE_ EVENT_KEY_, coalesce(CONFIGURATION_, '*') CONFIGURATION_, nullif(ID_, ID_) ID_ from
         <include refid="pubsub.byKeys">
             <property name="table" value="ACT_RU_EVENT_SUBSCR"/><property name="column" value="EXECUTION_ID_"/>
             <property name="columns" value="*"/><property name="scope" value="EVENT_TYPE_ is not null"/>

@@ -248,12 +248,12 @@
                 and (w.PUBLISHED_AT_ &lt; r.PUBLISHED_AT_ or w.ID_ &lt; r.ID_)
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
                     w.PUBLISHED_AT_, w.ID_ limit 1) is null then 'SOME' else 'OLDER_OF_SAME_EVENT' end OTHERS_WAITING_,
-            case when (select m.ID_ from <include refid="pubsub.openByLane"><property name="row" value="m"/></include>
+            (select case when m.NEXT_ATTEMPT_ is null then m.ID_ else 0 end from <include refid="pubsub.openByLane"><property name="row" value="m"/></include>
                 where m.CHANNEL_KEY_ = #{channel.key} and m.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and m.STATE_ = 'OPEN' and m.ORDER_KEY_ = #{orderKey}
                 and m.PUBLISHED_AT_ >= r.PUBLISHED_AT_ and m.ID_ &lt;&gt; r.ID_
                 order by m.CHANNEL_KEY_, m.CHANNEL_TENANT_ID_, m.STATE_, m.ORDER_KEY_, m.PUBLISHED_AT_, m.ID_
-                limit 1) is null then 0 else 1 end MORE_,
+                limit 1) SUCCESSOR_,
             <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
     </sql>

@@ -86,7 +86,7 @@ class DecisionTest {
                 waiting == null ? null : waiting.since(),
                 waiting == null ? null : waiting.alarmedAt(),
                 InboxRow.OthersWaiting.NONE,
-                false,
+                null,
                 now,
                 0L,
                 null,

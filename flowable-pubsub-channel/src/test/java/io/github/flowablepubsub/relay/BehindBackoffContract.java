@@ -1,5 +1,9 @@
 package io.github.flowablepubsub.relay;
 
+import java.util.concurrent.CompletableFuture;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.ChannelId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -28,6 +32,7 @@ abstract class BehindBackoffContract {
 
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
     private final List<String> billed = new CopyOnWriteArrayList<>();
+    private final Map<String, Runnable> steps = new ConcurrentHashMap<>();
     private final Lab lab;
 
     BehindBackoffContract(TestDatabase kind) {
@@ -36,6 +41,7 @@ abstract class BehindBackoffContract {
             if (failing.contains(message)) {
                 throw new IllegalStateException("Billing is down");
             }
+            steps.getOrDefault(message, () -> {}).run();
             billed.add(message);
         };
         lab = Lab.start(kind, Map.of("billing", billing));
@@ -82,6 +88,42 @@ abstract class BehindBackoffContract {
             lab.node.pubsub.start();
         }
         assertThat(billedUntil(messages.get(2))).containsExactly("discarded/1", "discarded/2");
+    }
+
+    @Test
+    void aPauseDuringItsDeliveryLeavesTheNextOneDue() {
+        List<InboxMessage> messages = failingWithSuccessors("paused");
+        ChannelId channel = messages.get(0).channel();
+        steps.put("paused/0", () -> elsewhere(() -> inbox().pause(channel, ChannelPause.Scope.DELIVERY, "operator", "test")));
+        failing.remove("paused/0");
+
+        inbox().retry(messages.get(0).seen(), "operator");
+        lab.inbox.messageInState(messages.get(0).messageId(), "DONE");
+        try {
+            assertThat(current(messages.get(1)).nextAttempt()).isNotNull();
+        } finally {
+            inbox().resume(channel, "operator", null);
+        }
+
+        assertThat(billedUntil(messages.get(2))).containsExactly("paused/0", "paused/1", "paused/2");
+    }
+
+    /** SQL parks the first, so that the second runs without a next attempt. */
+    @Test
+    void discardingAParkedOneDoesNotDisturbItsRunningSuccessor() {
+        List<InboxMessage> messages = failingWithSuccessors("running");
+        InboxMessage first = messages.get(0);
+        steps.put("running/1", () -> elsewhere(() -> inbox().discard(current(first).seen(), "operator", "wrong")));
+
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + first.id());
+
+        assertThat(billedUntil(messages.get(2))).containsExactly("running/1", "running/2");
+        assertThat(current(first).state()).isEqualTo(MessageState.DISCARDED);
+    }
+
+    /** Acts as an operator does: on another thread, outside the step's transaction. */
+    private static void elsewhere(Runnable action) {
+        CompletableFuture.runAsync(action).join();
     }
 
     /** A scanner may put a control character before a key, which then sorts before all others. */
