@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadmeTest {
 
     private static final Path ROOT = Path.of("..");
+    private static final String PROCESS = "quick-start/src/main/resources/processes/order.bpmn20.xml";
 
     private static String page(String name) throws IOException {
         return Files.readString(ROOT.resolve(name));
@@ -72,7 +73,7 @@ class ReadmeTest {
                 node.deployEvents(Map.of(
                         "order.channel", snippet("README.md", "file: order.channel"),
                         "orderCompleted.event", snippet("README.md", "file: orderCompleted.event")));
-                node.deployProcess(snippet("README.md", "file: order.bpmn20.xml"));
+                node.deployProcess(page(PROCESS));
                 RuntimeService runtimeService = node.engine.getRuntimeService();
                 runtimeService.startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4711"));
 
@@ -109,15 +110,14 @@ class ReadmeTest {
     @CsvSource({
         "src/main/resources/, application.properties",
         "src/main/resources/eventregistry/, order.channel",
-        "src/main/resources/eventregistry/, orderCompleted.event",
-        "src/main/resources/processes/, order.bpmn20.xml"
+        "src/main/resources/eventregistry/, orderCompleted.event"
     })
     void theReadmeShowsTheQuickStartsResources(String folder, String name) throws IOException {
         assertThat(snippet("README.md", "file: " + name) + "\n").isEqualTo(page("quick-start/" + folder + name));
     }
 
     @ParameterizedTest
-    @CsvSource({"'', pom.xml", "src/main/java/com/example/orders/, Application.java"})
+    @CsvSource({"'', pom.xml", "src/main/resources/processes/, order.bpmn20.xml", "src/main/java/com/example/orders/, Application.java"})
     void theReadmeShowsPartsOfTheQuickStartsOtherFiles(String folder, String name) throws IOException {
         assertThat(squeezed(page("quick-start/" + folder + name)))
                 .contains(squeezed(snippet("README.md", "file: " + name)));
@@ -220,7 +220,7 @@ class ReadmeTest {
                     .createDeployment()
                     .addString("order.channel", snippet("README.md", "file: order.channel"))
                     .addString("orderCompleted.event", snippet("README.md", "file: orderCompleted.event"))
-                    .addString("order.bpmn20.xml", snippet("README.md", "file: order.bpmn20.xml"))
+                    .addString("order.bpmn20.xml", page(PROCESS))
                     .deploy();
             engine.getRuntimeService().startProcessInstanceByKey("order-fulfilment", Map.of("orderId", "4711"));
             pubSub.publish("order-completed", "{\"orderId\": \"4711\"}");

@@ -30,7 +30,7 @@ class StoryTest {
 
     private static List<String> outputInTheReadme() throws IOException {
         String fence = "<!-- output: sample -->\n```\n";
-        String readme = Files.readString(Path.of("../README.md"));
+        String readme = Files.readString(Path.of("README.md"));
         String output = readme.substring(readme.indexOf(fence) + fence.length());
         return output.substring(0, output.indexOf("```")).lines().toList();
     }
