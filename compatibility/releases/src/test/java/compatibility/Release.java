@@ -23,7 +23,7 @@ enum Release {
     SCHEMA_3("6570609"),
     SCHEMA_4("9ca2565"),
     SCHEMA_4_REVISION_2("6fab99f"),
-    LATEST("80f3e2eb"),
+    LATEST("4da51369"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
