@@ -44,7 +44,7 @@ public final class InboxTransactions {
     private final PoolerMismatch pooler = new PoolerMismatch();
 
     /**
-     * Creates the transaction runner for an engine. On H2 it switches off the database's result cache.
+     * Creates the transaction runner for an engine.
      *
      * @param dataSource the engine's data source. Its isolation level is read only once, because that costs a statement
      *     on PostgreSQL
@@ -55,9 +55,6 @@ public final class InboxTransactions {
         this.listener = listener;
         try (Connection connection = dataSource.getConnection()) {
             boolean h2 = connection.getMetaData().getDatabaseProductName().equals("H2");
-            if (h2) {
-                H2ResultCache.switchOff(connection);
-            }
             // H2 keeps a changed isolation level for the connection's life, so one connection says nothing about the
             // others.
             this.readCommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED && !h2;

@@ -2,50 +2,81 @@ package io.github.flowablepubsub.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.lab.LogLines;
-import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.server.PubSubServer;
-import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
+import org.flowable.engine.impl.ProcessInstanceQueryImpl;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The race itself lies between two lines of H2's commit, where a test can't hold a thread. */
+/**
+ * H2 answers a repeated query from its cache, and a commit releases its locks before it invalidates that. A test can't
+ * hold a thread between those two lines of H2, so this one checks that the query under the lock is no repetition.
+ */
 @Tag("once")
 class H2ResultCacheTest {
 
-    private final Database database = TestDatabase.H2.create();
+    private static final String UNIQUE_START =
+            """
+            <startEvent id="start"><extensionElements>
+              <flowable:eventType>auftragAbgeschlossen</flowable:eventType>
+              <flowable:startEventCorrelationConfiguration>storeAsUniqueReferenceId</flowable:startEventCorrelationConfiguration>
+            </extensionElements></startEvent>
+            """;
 
-    @Test
-    void aNodeSwitchesItOff() throws SQLException {
-        try (PubSubServer server = PubSubServer.start();
-                Connection other = DriverManager.getConnection(database.url(), "sa", "")) {
-            var h2 = ((SessionLocal) other.unwrap(JdbcConnection.class).getSession()).getDatabase();
-            assertThat(h2.getOptimizeReuseResults()).isTrue();
+    /** Records the page size of each query for a unique instance. */
+    @Intercepts(
+            @Signature(
+                    type = Executor.class,
+                    method = "query",
+                    args = {MappedStatement.class, Object.class, RowBounds.class, ResultHandler.class}))
+    public static final class Pages implements Interceptor {
+        final List<Integer> sizes = new CopyOnWriteArrayList<>();
 
-            Node.start(database, Node.settings(server.endpoint())).close();
-
-            assertThat(h2.getOptimizeReuseResults()).isFalse();
+        @Override
+        public Object intercept(Invocation invocation) throws Throwable {
+            if (invocation.getArgs()[1] instanceof ProcessInstanceQueryImpl query && query.getReferenceId() != null) {
+                sizes.add(query.getMaxResults());
+            }
+            return invocation.proceed();
         }
     }
 
     @Test
-    void aUserWhoMayNotGetsAWarningWithTheFix() throws SQLException {
-        database.update("create user app password ''");
-        // The settings in the URL would need an administrator too.
-        String url = database.url().substring(0, database.url().indexOf(';'));
+    void theCacheStaysOnAndAUniqueStartAvoidsIt() throws SQLException {
+        Pages pages = new Pages();
+        try (Lab lab = Lab.start(
+                        TestDatabase.H2.create(),
+                        Map.of(),
+                        settings -> settings,
+                        engine -> engine.setCustomMybatisInterceptors(List.of(pages)));
+                Connection other = DriverManager.getConnection(lab.database.url(), "sa", "")) {
+            lab.node.deployProcess(Models.definitions(
+                    "unique", UNIQUE_START + Models.userTask("task") + Models.flow("start", "task")));
+            lab.channel("orders", "{}");
 
-        try (LogLines log = new LogLines();
-                Connection app = DriverManager.getConnection(url, "app", "")) {
-            H2ResultCache.switchOff(app);
+            lab.inbox.messageInState(lab.publish("orders", Models.completion("u1", 1)), "DONE");
 
-            assertThat(log.all())
-                    .anyMatch(line -> line.startsWith("WARN") && line.contains("SET OPTIMIZE_REUSE_RESULTS 0"));
+            var h2 = ((SessionLocal) other.unwrap(JdbcConnection.class).getSession()).getDatabase();
+            assertThat(h2.getOptimizeReuseResults()).isTrue();
+            int underLock = pages.sizes.get(pages.sizes.size() - 1);
+            assertThat(pages.sizes.subList(0, pages.sizes.size() - 1)).isNotEmpty().doesNotContain(underLock);
         }
     }
 }
