@@ -20,6 +20,9 @@ final class DeliverThenAck extends MessageIntake {
     private final DirectDelivery delivery;
     private final int threads;
 
+    /** How many messages can be in work at once, given the threads and the flow control. */
+    private final long slots;
+
     private volatile boolean stopping;
 
     /** The threads that work on a message. Guarded by this intake's lock, so that no interrupt hits a later task. */
@@ -32,6 +35,7 @@ final class DeliverThenAck extends MessageIntake {
         int all = threadsPerStream * consumer.parallelPullCount();
         int cap = consumer.maxConcurrentDeliveries();
         this.threads = cap == 0 ? all : Math.min(all, cap);
+        this.slots = Math.min(threads, consumer.maxOutstandingMessages());
     }
 
     @Override
@@ -93,7 +97,7 @@ final class DeliverThenAck extends MessageIntake {
             return false;
         } else if (result instanceof DirectDelivery.Rejected rejected) {
             if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED
-                    && wait.retryAlone(rejected.error(), this::allThreadsAreBusy)) {
+                    && wait.retryAlone(rejected.error(), this::isFull)) {
                 return false;
             }
             delivery.report(tried.row(), rejected);
@@ -110,8 +114,8 @@ final class DeliverThenAck extends MessageIntake {
         return true;
     }
 
-    private synchronized boolean allThreadsAreBusy() {
-        return busy.size() >= threads;
+    private synchronized boolean isFull() {
+        return busy.size() >= slots;
     }
 
     private boolean isStopped(OutstandingMessage received) {

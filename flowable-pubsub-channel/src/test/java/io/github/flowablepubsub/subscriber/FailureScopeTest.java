@@ -51,11 +51,15 @@ class FailureScopeTest {
     }
 
     private void channel(String ack) {
+        channel(ack, "{}");
+    }
+
+    private void channel(String ack, String consumer) {
         name = "orders" + names.incrementAndGet();
         lab.channel(
                 name,
                 "{'ack': '" + ack + "'}",
-                "{}",
+                consumer,
                 SubscriptionOptions.ordered().withRetryPolicy(Duration.ofMillis(200)));
     }
 
@@ -103,6 +107,17 @@ class FailureScopeTest {
         soon().until(() -> failures.get() > 0);
 
         assertOthersAreDelivered(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"afterStore", "afterCorrelation"})
+    void failingOrdersDoNotFillTheFlowControl(String ack) {
+        channel(ack, "{'maxOutstandingMessages': 2}");
+        AtomicInteger failures = failHook("57014");
+        lab.payOrders(name, name + "-bad", 2, 0);
+        soon().until(() -> failures.get() >= 2);
+
+        assertOthersAreDelivered(3);
     }
 
     /** As when JPA flushes the hook's entities at the commit. */
