@@ -242,7 +242,7 @@ class SendJobFailureTest {
         deploy("{}", send("first"));
         fault = call -> {
             if (commitsSend(call)) {
-                throw new SQLException("lock timeout", "55P03");
+                throw new SQLException("statement timeout", "57014");
             }
         };
         String instance = startOrder();
