@@ -1,14 +1,14 @@
 package io.github.flowablepubsub.publisher;
 
+import io.github.flowablepubsub.store.CloseListener;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
-import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How far a send job's command has come, for the exception handler that runs next on the same thread. It also keeps the
  * command's failure: if the rollback fails too, as on a closed connection, Spring throws that in place of the first.
  */
-final class SendAttempt implements CommandContextCloseListener {
+final class SendAttempt implements CloseListener {
 
     private static final ThreadLocal<SendAttempt> CURRENT = new ThreadLocal<>();
 
@@ -59,24 +59,7 @@ final class SendAttempt implements CommandContextCloseListener {
     }
 
     @Override
-    public void closing(CommandContext command) {}
-
-    @Override
     public void afterSessionsFlush(CommandContext command) {
         committing = true;
-    }
-
-    @Override
-    public void closed(CommandContext command) {}
-
-    /** Puts this listener before the one that commits or rolls back, because a failure there would skip it. */
-    @Override
-    public Integer order() {
-        return Integer.MIN_VALUE;
-    }
-
-    @Override
-    public boolean multipleAllowed() {
-        return false;
     }
 }

@@ -6,14 +6,13 @@ import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.cfg.standalone.StandaloneMybatisTransactionContext;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
-import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 
 /**
  * Work that runs once the engine's transaction has committed. On a plain engine it is a close listener: Flowable's
  * transaction listeners take a second connection while the first is still held, which deadlocks a small pool.
  */
 @Internal
-public final class AfterCommit implements CommandContextCloseListener {
+public final class AfterCommit implements CloseListener {
 
     private final Runnable work;
     private boolean ran;
@@ -54,21 +53,7 @@ public final class AfterCommit implements CommandContextCloseListener {
     }
 
     @Override
-    public void closeFailure(CommandContext context) {}
-
-    @Override
-    public void closing(CommandContext context) {}
-
-    @Override
-    public void afterSessionsFlush(CommandContext context) {}
-
-    @Override
     public Integer order() {
         return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public boolean multipleAllowed() {
-        return true;
     }
 }

@@ -6,7 +6,6 @@ import java.util.function.Function;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
-import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Runs one transaction of {@link InboxTransactions} as an engine command. It records whether the commit was reached,
  * because a failure from then on may not have rolled the work back.
  */
-final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
+final class InboxCommand<T> implements Command<T>, CloseListener {
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
     private static final String ATTRIBUTE = InboxCommand.class.getName();
@@ -89,24 +88,7 @@ final class InboxCommand<T> implements Command<T>, CommandContextCloseListener {
     }
 
     @Override
-    public void closing(CommandContext closing) {}
-
-    @Override
     public void afterSessionsFlush(CommandContext committing) {
         flushed = true;
-    }
-
-    @Override
-    public void closed(CommandContext closed) {}
-
-    /** Puts this listener before the one that commits or rolls back, because a failure there would skip it. */
-    @Override
-    public Integer order() {
-        return Integer.MIN_VALUE;
-    }
-
-    @Override
-    public boolean multipleAllowed() {
-        return true;
     }
 }

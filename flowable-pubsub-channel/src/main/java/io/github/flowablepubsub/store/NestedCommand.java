@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * variables that were changed in place.
  */
 @Internal
-public final class NestedCommand<T> implements Command<T>, CommandContextCloseListener {
+public final class NestedCommand<T> implements Command<T>, CloseListener {
 
     private static final String OUTER = NestedCommand.class.getName();
 
@@ -118,12 +118,6 @@ public final class NestedCommand<T> implements Command<T>, CommandContextCloseLi
     }
 
     @Override
-    public void closing(CommandContext context) {}
-
-    @Override
-    public void afterSessionsFlush(CommandContext context) {}
-
-    @Override
     public void closed(CommandContext context) {
         handOver(context);
     }
@@ -144,16 +138,6 @@ public final class NestedCommand<T> implements Command<T>, CommandContextCloseLi
         }
     }
 
-    @Override
-    public Integer order() {
-        return Integer.MIN_VALUE;
-    }
-
-    @Override
-    public boolean multipleAllowed() {
-        return true;
-    }
-
     /** Takes a failure past the nested context, so that only the outer one logs it. */
     private static final class Unlogged extends FlowableException {
         private static final long serialVersionUID = 1L;
@@ -169,15 +153,9 @@ public final class NestedCommand<T> implements Command<T>, CommandContextCloseLi
 
     /** Reports the outer context's outcome to a listener of a nested one. */
     private record Deferred(@Nullable CommandContextCloseListener listener, @Nullable CommandContext nested)
-            implements CommandContextCloseListener {
+            implements CloseListener {
 
         static final Deferred NONE = new Deferred(null, null);
-
-        @Override
-        public void closing(CommandContext outer) {}
-
-        @Override
-        public void afterSessionsFlush(CommandContext outer) {}
 
         @Override
         public void closed(CommandContext outer) {
@@ -198,11 +176,6 @@ public final class NestedCommand<T> implements Command<T>, CommandContextCloseLi
         @Override
         public Integer order() {
             return listener == null ? 0 : listener.order();
-        }
-
-        @Override
-        public boolean multipleAllowed() {
-            return true;
         }
     }
 }
