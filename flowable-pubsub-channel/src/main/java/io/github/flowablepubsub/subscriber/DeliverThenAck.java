@@ -96,8 +96,7 @@ final class DeliverThenAck extends MessageIntake {
             wait.retryWithoutTimeout();
             return false;
         } else if (result instanceof DirectDelivery.Rejected rejected) {
-            if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED
-                    && wait.retryAlone(rejected.error(), this::isFull)) {
+            if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED && wait.retryAlone(rejected.error(), this::isFull)) {
                 return false;
             }
             delivery.report(tried.row(), rejected);
