@@ -59,7 +59,7 @@ public final class Deployed {
         return models;
     }
 
-    <T extends ChannelFile> Stream<T> channels(Class<T> type) {
+    public <T extends ChannelFile> Stream<T> channels(Class<T> type) {
         return channels.stream().filter(type::isInstance).map(type::cast);
     }
 
@@ -144,6 +144,18 @@ public final class Deployed {
         return events.keySet().stream()
                 .flatMap(key -> events(channel, key).stream())
                 .toList();
+    }
+
+    /** Returns the events that are meant to come through a channel: its only one, or else those that a model receives from it. */
+    public List<EventFile> expectedEvents(Inbound channel) {
+        String only = channel.onlyEvent();
+        return only != null
+                ? events(channel, only)
+                : events(channel).stream()
+                        .filter(event -> models.stream()
+                                .anyMatch(model -> model.mayReceive(event.key(), false)
+                                        && sources(event.key(), model).contains(channel)))
+                        .toList();
     }
 
     /** Returns the definition by which a channel reads an event for a model; empty if there is none, or it depends on the message. */

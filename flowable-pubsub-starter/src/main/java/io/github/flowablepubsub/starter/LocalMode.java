@@ -5,18 +5,27 @@ import io.github.flowablepubsub.server.HttpPublishing;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import org.flowable.engine.ProcessEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
 
 /** The embedded Pub/Sub server. No signature names a class of flowable-pubsub-test, which most apps lack. */
-record LocalMode(PubSubConnection connection, Runnable stop) implements AutoCloseable {
+record LocalMode(PubSubConnection connection, PublishCommands commands, Runnable stop)
+        implements AutoCloseable, ApplicationListener<ContextRefreshedEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(LocalMode.class);
     private static final int HTTP_PORT = 8685;
 
     static LocalMode start(PubSubProperties.Embedded settings, @Nullable String project) {
         return Servers.start(settings, Objects.requireNonNullElse(project, PubSubServer.PROJECT));
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        event.getApplicationContext().getBeanProvider(ProcessEngine.class).ifAvailable(commands::started);
     }
 
     @Override
@@ -30,12 +39,12 @@ record LocalMode(PubSubConnection connection, Runnable stop) implements AutoClos
             PubSubServer server = PubSubServer.start(settings.port());
             try {
                 HttpPublishing http = listen(server, project, settings.httpPort());
-                http.onSubscription((subscription, url) -> log.info(
-                        "Publish to subscription {} with: curl {} -d '{\"field\": \"value\"}'", subscription, url));
+                PublishCommands commands = new PublishCommands();
+                http.onSubscription(commands::add);
                 log.warn(
                         "Local mode (flowable.pubsub.embedded.enabled): all channels use an in-memory Pub/Sub server at {}, not Google Cloud. Do not use it in production",
                         server.endpoint());
-                return new LocalMode(PubSubConnection.toEmulator(project, server.endpoint()), () -> {
+                return new LocalMode(PubSubConnection.toEmulator(project, server.endpoint()), commands, () -> {
                     http.close();
                     server.close();
                 });

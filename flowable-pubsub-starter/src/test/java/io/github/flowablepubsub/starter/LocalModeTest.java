@@ -37,24 +37,28 @@ class LocalModeTest {
             app.context()
                     .getBean(RuntimeService.class)
                     .startProcessInstanceByKey("auftrag-ausfuehrung", Map.of("auftragId", "4711"));
-            Matcher command = Pattern.compile("curl (http://127.0.0.1:\\d+/topics/auftrag-abgeschlossen) -d")
+            Matcher command = Pattern.compile("curl (http://127.0.0.1:\\d+/topics/auftrag-abgeschlossen) -d '(.*)'")
                     .matcher(log.getAll());
             assertThat(command.find()).isTrue();
             assertThat(log).contains("Local mode", "not Google Cloud");
             url = URI.create(command.group(1));
 
-            assertThat(post(url)).startsWith("Published message");
+            assertThat(post(url, command.group(2))).startsWith("Published message");
             await().until(() ->
                     app.context().getBean(TaskService.class).createTaskQuery().count() == 1);
 
             app.outbound("orders", "");
-            assertThat(post(url.resolve("orders"))).startsWith("Published message");
+            assertThat(post(url.resolve("orders"), "{}")).startsWith("Published message");
             app.inbound("audit-log", "");
             await().until(() -> log.getAll().contains("Channel audit-log consumes"));
             app.send("orders");
             await().until(() -> app.consumers("audit-log").get(0).stored() == 1);
+
+            app.inbound("typed", ", \"eventKeyAttribute\": \"event type\"");
+            await().until(() ->
+                    log.getAll().contains("/topics/typed?event+type=auftragAbgeschlossen' -d '{\"auftragId\":\"4711\"}'"));
         }
-        assertThatThrownBy(() -> post(url)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> post(url, "{}")).isInstanceOf(IOException.class);
     }
 
     @Test
@@ -69,9 +73,9 @@ class LocalModeTest {
         }
     }
 
-    private static String post(URI url) throws IOException, InterruptedException {
+    private static String post(URI url, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(url)
-                .POST(HttpRequest.BodyPublishers.ofString("{\"auftragId\": \"4711\"}"))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofString())

@@ -1,0 +1,83 @@
+package io.github.flowablepubsub.deployments;
+
+import com.google.common.base.Splitter;
+import com.google.common.xml.XmlEscapers;
+import com.google.gson.GsonBuilder;
+import io.github.flowablepubsub.reading.Location;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a body that has given values at given locations. */
+final class ExampleBody {
+
+    private static final Pattern ELEMENT = Pattern.compile("[\\p{L}_][\\p{L}\\d_.-]*");
+
+    private ExampleBody() {}
+
+    /** A step that is a number becomes a member of that name, which a JSON pointer finds as well. */
+    static String json(Map<Location, Object> values) {
+        Map<String, Object> root = new LinkedHashMap<>();
+        values.forEach((location, value) -> {
+            List<String> steps = new ArrayList<>(steps(location.path()));
+            steps.replaceAll(step -> step.replace("~1", "/").replace("~0", "~"));
+            if (location.child() != null) {
+                steps.add(location.child());
+            }
+            put(root, steps, value);
+        });
+        return new GsonBuilder().disableHtmlEscaping().create().toJson(root);
+    }
+
+    /** Returns null if an XPath is more than a chain of element names. */
+    static @Nullable String xml(Map<Location, Object> values) {
+        String rootName = values.keySet().stream()
+                .flatMap(location -> steps(location.path()).stream().limit(1))
+                .findFirst()
+                .orElse("message");
+        Map<String, Object> document = new LinkedHashMap<>(Map.of(rootName, ""));
+        for (Map.Entry<Location, Object> value : values.entrySet()) {
+            Location location = value.getKey();
+            String path = location.path().isEmpty() ? "/" + rootName : location.path();
+            List<String> steps = new ArrayList<>(steps(path.replaceFirst("/text\\(\\)$", "")));
+            if (location.child() != null) {
+                steps.add(location.child());
+            }
+            if (!path.startsWith("/" + rootName) || !steps.stream().allMatch(ELEMENT.asMatchPredicate())) {
+                return null;
+            }
+            put(document, steps, value.getValue());
+        }
+        return document.size() == 1 && ELEMENT.matcher(rootName).matches() ? elements(document) : null;
+    }
+
+    private static String elements(Object content) {
+        return content instanceof Map<?, ?> children
+                ? children.entrySet().stream()
+                        .map(child -> "<%1$s>%2$s</%1$s>".formatted(child.getKey(), elements(child.getValue())))
+                        .collect(Collectors.joining())
+                : XmlEscapers.xmlContentEscaper().escape(content.toString());
+    }
+
+    private static List<String> steps(String path) {
+        return Splitter.on('/').splitToStream(path).skip(1).toList();
+    }
+
+    /** Puts a value into a tree. One that lies below another value replaces it, but is never replaced by it. */
+    private static void put(Map<String, Object> tree, List<String> steps, Object value) {
+        if (steps.isEmpty()) {
+            return;
+        }
+        String name = steps.get(0);
+        Map<String, Object> below = new LinkedHashMap<>();
+        if (tree.get(name) instanceof Map<?, ?> children) {
+            children.forEach((child, content) -> below.put(child.toString(), content));
+        }
+        put(below, steps.subList(1, steps.size()), value);
+        tree.put(name, below.isEmpty() ? value : below);
+    }
+}

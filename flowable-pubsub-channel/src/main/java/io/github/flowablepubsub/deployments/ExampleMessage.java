@@ -1,0 +1,95 @@
+package io.github.flowablepubsub.deployments;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.modelcheck.EventFile;
+import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Mapping;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message with made-up values that a channel reads as one of its events.
+ *
+ * @param body null if the channel's files do not say enough, as when a schema or a bean reads the body
+ */
+@Internal
+public record ExampleMessage(String eventKey, Map<String, String> attributes, @Nullable String body) {
+
+    private static final String ATTRIBUTE = "attribute:";
+
+    static ExampleMessage of(ChannelConfig channel, EventFile event) {
+        String key = event.origin().key();
+        boolean xml = channel.deserializerType().equals("xml");
+        boolean raw = channel.deserializerType().equals("raw");
+        Map<String, String> attributes = new LinkedHashMap<>();
+        Map<Location, Object> body = new LinkedHashMap<>();
+
+        Mapping mapping = channel.mapping() == null ? Mapping.NONE : channel.mapping().of(key);
+        for (EventPayload field : event.model().getPayload()) {
+            if (field.isFullPayload() || channel.isMetadata(field.getName())) {
+                continue;
+            }
+            String path = mapping.fields().get(field.getName());
+            if (path != null) {
+                put(path, value(field), attributes, body);
+            } else if (field.isHeader() || raw) {
+                attributes.put(field.getName(), value(field).toString());
+            } else {
+                body.put(new Location(mapping.root(), field.getName()), value(field));
+            }
+        }
+        ChannelConfig.KeyDetection detection = channel.channelEventKeyDetection();
+        if (channel.eventKeyAttribute() != null) {
+            attributes.put(channel.eventKeyAttribute(), key);
+        } else if (detection != null && detection.location(xml) != null) {
+            body.put(detection.location(xml), key);
+        }
+        ChannelConfig.TenantDetection tenant = channel.channelEventTenantIdDetection();
+        String tenantPath = tenant == null ? null : xml ? tenant.xPathExpression() : tenant.jsonPointerExpression();
+        if (tenantPath != null && !event.origin().tenantId().isEmpty()) {
+            put(tenantPath, event.origin().tenantId(), attributes, body);
+        }
+        return new ExampleMessage(key, attributes, isReadByBean(channel) ? null : write(channel, body));
+    }
+
+    private static void put(String path, Object value, Map<String, String> attributes, Map<Location, Object> body) {
+        if (path.startsWith(ATTRIBUTE)) {
+            attributes.put(path.substring(ATTRIBUTE.length()), value.toString());
+        } else {
+            body.put(Location.at(path), value);
+        }
+    }
+
+    private static Object value(EventPayload field) {
+        return switch (String.valueOf(field.getType())) {
+            case "integer", "long", "double" -> 4711;
+            case "boolean" -> true;
+            case "json" -> Map.of();
+            default -> field.isCorrelationParameter() ? "4711" : "text";
+        };
+    }
+
+    private static boolean isReadByBean(ChannelConfig channel) {
+        ChannelConfig.KeyDetection detection = channel.channelEventKeyDetection();
+        return Stream.of(
+                        channel.pipelineDelegateExpression(),
+                        channel.payloadExtractorDelegateExpression(),
+                        channel.claimCheckDelegateExpression(),
+                        detection == null ? null : detection.delegateExpression())
+                .anyMatch(Objects::nonNull);
+    }
+
+    private static @Nullable String write(ChannelConfig channel, Map<Location, Object> values) {
+        return switch (channel.deserializerType()) {
+            case "json" -> ExampleBody.json(values);
+            case "xml" -> ExampleBody.xml(values);
+            case "raw" -> "text";
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static io.github.flowablepubsub.modelcheck.Snippets.event;
+import static io.github.flowablepubsub.modelcheck.Snippets.inbound;
+import static io.github.flowablepubsub.modelcheck.Snippets.json;
+import static io.github.flowablepubsub.modelcheck.Snippets.order;
+import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.deployments.ExampleMessage;
+import io.github.flowablepubsub.deployments.ExampleMessages;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.EditPreview;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A channel reads the example that local mode logs for it. */
+class ExampleMessagesTest extends SharedShop {
+
+    private static final String PAID = json(
+            """
+            {'key': 'paid', 'payload': [{'name': 'orderId', 'type': 'string', 'correlationParameter': true},
+              {'name': 'amount', 'type': 'double'}, {'name': 'items', 'type': 'integer'}, {'name': 'gift', 'type': 'boolean'},
+              {'name': 'source', 'type': 'string', 'header': true}]}""");
+
+    private static ExampleMessage example(String options) {
+        shop.deploy(PAID, event("neverReceived"), order(waitFor("wait")), inbound("in", "," + options));
+        return Iterables.getOnlyElement(new ExampleMessages(shop.node.engine).of("in-sub"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'channelEventKeyDetection': {'fixedValue': 'paid'}",
+                "'eventKeyAttribute': 'type'",
+                "'channelEventKeyDetection': {'jsonField': 'type'}",
+                "'channelEventKeyDetection': {'jsonPointerExpression': '/meta/type'}, 'mapping': {'root': '/data'}",
+                "'eventKeyAttribute': 'type', 'mapping': {'fields': {'orderId': 'attribute:id', 'amount': '/lines/0/a~1b'}}",
+                "'eventKeyAttribute': 'type', 'deserializerType': 'raw'",
+                "'eventKeyAttribute': 'type', 'deserializerType': 'xml'",
+                "'deserializerType': 'xml', 'channelEventKeyDetection': {'xmlXPathExpression': '/order/type/text()'},"
+                        + " 'mapping': {'fields': {'amount': '/order/total/net'}}"
+            })
+    void everyFieldArrives(String options) {
+        ExampleMessage example = example(options);
+
+        byte[] body = Objects.requireNonNull(example.body()).getBytes(UTF_8);
+        shop.node.pubsub.start();
+        EditPreview read = shop.node.pubsub.inbox().preview(new ChannelId("in", ""), body, example.attributes());
+        shop.node.pubsub.stop();
+
+        assertThat(read.problem()).as("%s", example).isNull();
+        assertThat(read.correlationKey()).isEqualTo("4711");
+        assertThat(read.events()).singleElement().satisfies(event -> {
+            assertThat(event.key()).isEqualTo("paid");
+            assertThat(event.fields()).containsOnlyKeys("orderId", "amount", "items", "gift", "source");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'deserializerType': 'avro', 'schema': {'resource': 'classpath:schemas/order.avsc'}",
+                "'deserializerType': 'xml', 'mapping': {'fields': {'amount': '//line[2]/@net'}}"
+            })
+    void noBodyIsGuessed(String options) {
+        ExampleMessage example = example("'eventKeyAttribute': 'type', " + options);
+
+        assertThat(example.body()).isNull();
+        assertThat(example.attributes()).containsEntry("type", "paid");
+    }
+}

@@ -1,0 +1,101 @@
+package io.github.flowablepubsub.starter;
+
+import io.github.flowablepubsub.deployments.ExampleMessage;
+import io.github.flowablepubsub.deployments.ExampleMessages;
+import io.github.flowablepubsub.support.Texts;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.flowable.engine.ProcessEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the {@code curl} commands of local mode. A subscription is created while its channel is deployed, possibly before its
+ * events and models, so its commands are logged later. Thread safe.
+ */
+final class PublishCommands {
+
+    private static final Logger log = LoggerFactory.getLogger(LocalMode.class);
+
+    /** How long a deployment on the running app gets to commit. */
+    private static final long DEPLOYMENT_SECONDS = 1;
+
+    /** The topics' URLs of the subscriptions that are not logged yet. */
+    private final Map<String, String> pending = new LinkedHashMap<>();
+
+    /** Null until the app has started. */
+    private @Nullable ProcessEngine engine;
+
+    synchronized void add(String subscription, String url) {
+        pending.put(subscription, url);
+        if (engine != null) {
+            CompletableFuture.delayedExecutor(DEPLOYMENT_SECONDS, TimeUnit.SECONDS)
+                    .execute(this::logPending);
+        }
+    }
+
+    void started(ProcessEngine engine) {
+        synchronized (this) {
+            this.engine = engine;
+        }
+        logPending();
+    }
+
+    /** Reads the definitions outside the lock, because a deployment that waits in {@link #add} may block that. */
+    private void logPending() {
+        Map<String, String> urls;
+        ProcessEngine running;
+        synchronized (this) {
+            urls = new LinkedHashMap<>(pending);
+            pending.clear();
+            running = engine;
+        }
+        if (running == null || urls.isEmpty()) {
+            return;
+        }
+        try {
+            ExampleMessages examples = new ExampleMessages(running);
+            urls.forEach((subscription, url) -> log(subscription, url, examples.of(subscription)));
+        } catch (RuntimeException e) {
+            log.debug("Can't read the deployed definitions", e);
+            urls.forEach((subscription, url) -> log(subscription, url, List.of()));
+        }
+    }
+
+    private static void log(String subscription, String url, List<ExampleMessage> examples) {
+        if (examples.isEmpty()) {
+            log.info("Publish to subscription {} with: {}", subscription, command(url, Map.of(), null));
+        }
+        for (ExampleMessage example : examples) {
+            log.info(
+                    "Publish event {} to subscription {} with: {}",
+                    Texts.printable(example.eventKey()),
+                    subscription,
+                    command(url, example.attributes(), example.body()));
+        }
+    }
+
+    private static String command(String url, Map<String, String> attributes, @Nullable String body) {
+        String query = attributes.entrySet().stream()
+                .map(attribute -> encoded(attribute.getKey()) + "=" + encoded(attribute.getValue()))
+                .collect(Collectors.joining("&"));
+        return "curl " + (query.isEmpty() ? url : quoted(url + "?" + query))
+                + (body == null ? " --data-binary @FILE" : " -d " + quoted(body));
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    /** Quotes a word for a POSIX shell. */
+    private static String quoted(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
+    }
+}
