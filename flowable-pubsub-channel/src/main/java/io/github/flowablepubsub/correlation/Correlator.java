@@ -124,7 +124,7 @@ public class Correlator {
     /** Traces a delivery. Stepping aside for another one is not an error of its span. */
     private Outcome traced(RegisteredChannel channel, Incoming message, Supplier<Outcome> delivery) {
         List<InstanceBusyException> busy = new ArrayList<>();
-        Outcome outcome = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
+        Outcome outcome = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             try {
                 return delivery.get();
             } catch (InstanceBusyException e) {
@@ -370,7 +370,7 @@ public class Correlator {
         } else if (receivers.hasUnsentRequest(to)) {
             throw new NotReceivingException(receiver + " has not sent its request yet; retry its send job first");
         }
-        boolean unused = tracing.correlate(channel.id(), message.messageId(), message.attributes(), () -> {
+        boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
             return notifyAppConsumers(route.event);
         });

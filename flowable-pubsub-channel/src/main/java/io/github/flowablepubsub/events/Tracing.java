@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.events;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Incoming;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -32,6 +34,16 @@ public interface Tracing {
     <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work);
 
     /**
+     * Traces one delivery attempt, with all that is known of the message. The plugin calls this method. The default
+     * implementation calls {@link #correlate(ChannelId, String, Map, Supplier)}.
+     *
+     * @param subscriptions the Pub/Sub subscriptions that the channel file names; the message came from one of them
+     */
+    default <T> T correlate(ChannelId channel, List<String> subscriptions, Incoming message, Supplier<T> work) {
+        return correlate(channel, message.messageId(), message.attributes(), work);
+    }
+
+    /**
      * Traces the publishing of one event. The default implementation only runs the work.
      *
      * @param channel key of the outbound channel
@@ -40,5 +52,17 @@ public interface Tracing {
      */
     default void publish(String channel, Map<String, String> attributes, Runnable work) {
         work.run();
+    }
+
+    /**
+     * Traces the publishing of one event, with its destination. The plugin calls this method. The default implementation
+     * calls {@link #publish(String, Map, Runnable)}.
+     *
+     * @param topic the topic as the channel file names it
+     * @param orderingKey the Pub/Sub ordering key; empty if there is none
+     */
+    default void publish(
+            String channel, String topic, String orderingKey, Map<String, String> attributes, Runnable work) {
+        publish(channel, attributes, work);
     }
 }

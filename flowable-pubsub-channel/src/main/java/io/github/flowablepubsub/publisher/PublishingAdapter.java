@@ -71,16 +71,16 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
             addContext(attributes, channel.cloudEvents(), event.getEventInstance(), id);
         }
         attributes.forEach(this::requireAccepted);
-        tracing.publish(channel.key(), attributes, () -> {
-            PubsubMessage.Builder message =
-                    PubsubMessage.newBuilder().setData(data(event.getBody())).putAllAttributes(attributes);
-            Object key = orderingKey(event);
-            if (key != null) {
-                message.setOrderingKey(OutboundText.of(key));
-            }
-            publisher.publish(connections, channel, message.build());
+        Object key = orderingKey(event);
+        String orderingKey = key == null ? "" : OutboundText.of(key);
+        tracing.publish(channel.key(), channel.topic(), orderingKey, attributes, () -> {
+            PubsubMessage message = PubsubMessage.newBuilder()
+                    .setData(data(event.getBody()))
+                    .putAllAttributes(attributes)
+                    .setOrderingKey(orderingKey)
+                    .build();
+            publisher.publish(connections, channel, message);
         });
-        SendAttempt.confirmed();
         SendReceipts.confirmed(channel.key(), event.getEventInstance().getEventKey());
     }
 

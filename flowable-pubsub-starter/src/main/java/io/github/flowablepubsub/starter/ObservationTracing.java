@@ -2,11 +2,13 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Incoming;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Traces deliveries and publishing as Micrometer observations. A delivery's parent is the trace context in the
  * message's attributes, such as {@code traceparent}, with or without the prefix that Google's client library adds.
+ * Spans have OpenTelemetry's messaging attributes for {@code gcp_pubsub}.
  */
 final class ObservationTracing implements Tracing {
 
@@ -21,6 +24,8 @@ final class ObservationTracing implements Tracing {
     static final String PUBLISH = "flowable.pubsub.publish";
 
     private static final String GOOGLE = "googclient_";
+    private static final String ORDERING_KEY = "messaging.gcp_pubsub.message.ordering_key";
+    private static final String ERROR_TYPE = "error.type";
 
     /**
      * Stands in for a failure in a span, with only its class name, because its message may quote the body and spans are
@@ -42,15 +47,35 @@ final class ObservationTracing implements Tracing {
 
     @Override
     public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
-        Observation observation = Observation.createNotStarted(NAME, () -> context(attributes), registry)
-                .contextualName(channel.key() + " process")
-                .lowCardinalityKeyValue("channel", channel.key())
-                .highCardinalityKeyValue("messaging.message.id", messageId)
-                .start();
+        return observe(delivery(channel, messageId, attributes), work);
+    }
+
+    @Override
+    public <T> T correlate(ChannelId channel, List<String> subscriptions, Incoming message, Supplier<T> work) {
+        Observation delivery = delivery(channel, message.messageId(), message.attributes());
+        if (subscriptions.size() == 1) { // the inbox does not record which of several a message came from
+            add(delivery, "messaging.destination.name", shortName(subscriptions.get(0)));
+            add(delivery, "messaging.destination.subscription.name", shortName(subscriptions.get(0)));
+        }
+        add(delivery, ORDERING_KEY, message.orderingKey());
+        return observe(delivery, work);
+    }
+
+    private Observation delivery(ChannelId channel, String messageId, Map<String, String> attributes) {
+        Observation delivery = Observation.createNotStarted(NAME, () -> context(attributes), registry)
+                .contextualName(channel.key() + " process");
+        describe(delivery, channel.key(), "process");
+        add(delivery, "messaging.message.id", messageId);
+        return delivery;
+    }
+
+    private static <T> T observe(Observation observation, Supplier<T> work) {
+        observation.start();
         Observation.Scope scope = observation.openScope();
         try {
             return work.get();
         } catch (RuntimeException | Error e) {
+            add(observation, ERROR_TYPE, e.getClass().getName());
             observation.error(new FailedException(e));
             throw e;
         } finally {
@@ -61,6 +86,12 @@ final class ObservationTracing implements Tracing {
 
     @Override
     public void publish(String channel, Map<String, String> attributes, Runnable work) {
+        publish(channel, "", "", attributes, work);
+    }
+
+    @Override
+    public void publish(
+            String channel, String topic, String orderingKey, Map<String, String> attributes, Runnable work) {
         SenderContext<Map<String, String>> context = new SenderContext<>((to, name, value) -> {
             if (to != null) {
                 to.put(name, value);
@@ -68,10 +99,37 @@ final class ObservationTracing implements Tracing {
         });
         context.setCarrier(attributes);
         context.setRemoteServiceName("Google Cloud Pub/Sub");
-        Observation.createNotStarted(PUBLISH, () -> context, registry)
-                .contextualName(channel + " publish")
-                .lowCardinalityKeyValue("channel", channel)
-                .observe(work);
+        Observation send =
+                Observation.createNotStarted(PUBLISH, () -> context, registry).contextualName(channel + " publish");
+        describe(send, channel, "send");
+        add(send, "messaging.destination.name", shortName(topic));
+        add(send, ORDERING_KEY, orderingKey);
+        send.observe(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException | Error e) {
+                add(send, ERROR_TYPE, e.getClass().getName());
+                throw e;
+            }
+        });
+    }
+
+    private static void describe(Observation observation, String channel, String operation) {
+        observation.lowCardinalityKeyValue("channel", channel);
+        add(observation, "messaging.system", "gcp_pubsub");
+        add(observation, "messaging.operation.name", operation);
+        add(observation, "messaging.operation.type", operation);
+    }
+
+    /** Adds an attribute to the span alone. One of low cardinality would also become a tag of the observation's timer. */
+    private static void add(Observation observation, String name, @Nullable String value) {
+        if (value != null && !value.isEmpty()) {
+            observation.highCardinalityKeyValue(name, value);
+        }
+    }
+
+    private static String shortName(String name) {
+        return name.substring(name.lastIndexOf('/') + 1);
     }
 
     private static ReceiverContext<Map<String, String>> context(Map<String, String> attributes) {

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import brave.Span;
@@ -8,6 +9,7 @@ import brave.Tracing;
 import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import brave.propagation.TraceContext;
+import com.google.protobuf.ByteString;
 import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
@@ -108,10 +110,11 @@ class TracingTest {
             for (String attribute : List.of("traceparent", "googclient_traceparent")) {
                 spans.clear();
                 processes.startProcessInstanceByKey("spur", Map.of("auftragId", attribute));
-                testApp.server.publish(
+                String id = testApp.server.publish(
                         "rueckmeldungen",
-                        "{\"auftragId\": \"" + attribute + "\"}",
-                        Map.of(attribute, "00-" + TRACE + "-" + PARENT + "-01"));
+                        ByteString.copyFromUtf8("{\"auftragId\": \"" + attribute + "\"}"),
+                        Map.of(attribute, "00-" + TRACE + "-" + PARENT + "-01"),
+                        "customer-1");
                 await().atMost(Duration.ofSeconds(60)).until(() -> !spans.isEmpty());
                 assertThat(spans.get(0)).satisfies(span -> {
                     assertThat(span.traceId()).isEqualTo(TRACE);
@@ -119,6 +122,13 @@ class TracingTest {
                     assertThat(span.kind()).isEqualTo(Span.Kind.CONSUMER);
                     assertThat(span.name()).isEqualTo("auftragRueckmeldungen process");
                     assertThat(span.error()).isNull();
+                    assertThat(span.tags())
+                            .containsEntry("messaging.system", "gcp_pubsub")
+                            .containsEntry("messaging.operation.name", "process")
+                            .containsEntry("messaging.operation.type", "process")
+                            .containsEntry("messaging.destination.subscription.name", "abgeschlossen-sub")
+                            .containsEntry("messaging.gcp_pubsub.message.ordering_key", "customer-1")
+                            .containsEntry("messaging.message.id", id);
                 });
                 told++;
                 assertThat(current)
@@ -126,7 +136,29 @@ class TracingTest {
                         .hasSize(told)
                         .containsOnly(TRACE);
             }
+            assertThatSendsNameTheirTopic(testApp, new CloudApp(app));
         }
+    }
+
+    private static void assertThatSendsNameTheirTopic(TestApp testApp, CloudApp app) {
+        spans.clear();
+        app.outbound("invoices", ", \"orderingKey\": {\"fixedValue\": \"all\"}");
+        testApp.server.createTopic("invoices");
+        app.send("invoices");
+        testApp.server.deleteTopic("invoices");
+        assertThatThrownBy(() -> app.send("invoices")).hasStackTraceContaining("NOT_FOUND");
+
+        assertThat(spans).hasSize(2).allSatisfy(span -> {
+            assertThat(span.name()).isEqualTo("invoices publish");
+            assertThat(span.tags())
+                    .containsEntry("messaging.system", "gcp_pubsub")
+                    .containsEntry("messaging.operation.name", "send")
+                    .containsEntry("messaging.operation.type", "send")
+                    .containsEntry("messaging.destination.name", "invoices")
+                    .containsEntry("messaging.gcp_pubsub.message.ordering_key", "all");
+        });
+        assertThat(spans.get(0).tags()).doesNotContainKey("error.type");
+        assertThat(spans.get(1).tag("error.type")).endsWith("PublishException");
     }
 
     @Test
