@@ -13,6 +13,7 @@ import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.RowChange;
+import io.github.flowablepubsub.support.MessageMdc;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
@@ -60,6 +61,7 @@ final class DeliveryAttempt {
     private final RegisteredChannel channel;
     private final BodyReservation memory;
     private final InstanceLocks instances;
+    private final MessageMdc mdc = new MessageMdc();
     private final long start = System.nanoTime();
 
     private Phase phase = Phase.CLAIMING;
@@ -92,6 +94,12 @@ final class DeliveryAttempt {
      * @param mark learns whether the row was marked {@code IN_WORK} meanwhile
      */
     <T> T inTransaction(InWorkMark mark, Function<InboxSession, T> work) {
+        try (mdc) {
+            return commitAndReport(mark, work);
+        }
+    }
+
+    private <T> T commitAndReport(InWorkMark mark, Function<InboxSession, T> work) {
         T result;
         try (instances) {
             result = context.transactions()
@@ -142,6 +150,7 @@ final class DeliveryAttempt {
 
     /** Takes on a row, and registers the delivery as running. Failures from here on concern its message. */
     ClaimedMessage begin(InboxRow row) {
+        mdc.set(row.channelKey(), row.messageId(), row.eventKey(), row.correlationKey());
         ClaimedMessage message = new ClaimedMessage(context, channel, row, memory);
         claimed = new Claimed(message, context.running().begin(row, elapsed()));
         phase = Phase.SEARCHING;

@@ -35,6 +35,7 @@ import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.MessageMdc;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.List;
@@ -216,7 +217,12 @@ public final class MessageRepair {
                 .anyMatch(pause -> pause.channelId().equals(row.channel()))) {
             throw refused(row, "Channel " + row.channel() + " is paused; resume it first");
         }
-        return correlator.deliverTo(channel, message, receiver, locks);
+        return MessageMdc.with(
+                row.channel().key(),
+                row.messageId(),
+                row.eventKey(),
+                row.correlationKey(),
+                () -> correlator.deliverTo(channel, message, receiver, locks));
     }
 
     private static void logged(InboxMessage row, String what) {

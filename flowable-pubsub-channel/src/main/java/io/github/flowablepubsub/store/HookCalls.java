@@ -8,6 +8,7 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
+import io.github.flowablepubsub.support.MessageMdc;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Objects;
@@ -27,12 +28,17 @@ public final class HookCalls {
         if (hooks.isEmpty() || messages.isEmpty()) {
             return;
         }
-        try {
+        NewMessage first = messages.get(0);
+        try (MessageMdc mdc = new MessageMdc()) {
+            if (messages.size() == 1) {
+                mdc.set(first.channel().key(), first.messageId(), first.eventKey(), first.correlationKey());
+            } else {
+                mdc.set(first.channel().key(), null, null, null);
+            }
             for (StoreHook hook : hooks) {
                 hook.storing(List.copyOf(messages), connection());
             }
             // A hook that swallows an SQL error may have lost the transaction, and the commit would not report that.
-            NewMessage first = messages.get(0);
             if (session.inbox()
                     .known(first.channel(), Set.of(first.messageId()))
                     .isEmpty()) {

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.support.MessageMdc;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,8 +84,13 @@ abstract class MessageIntake {
     final List<Item> read(RegisteredChannel current, List<OutstandingMessage> messages) {
         context.reader().refresh();
         return messages.stream()
-                .map(received -> new Item(received, converter.convert(current, received)))
+                .map(received -> new Item(received, convert(current, received)))
                 .toList();
+    }
+
+    private NewMessage convert(RegisteredChannel current, OutstandingMessage received) {
+        String messageId = received.message().getMessageId();
+        return MessageMdc.with(channel.key(), messageId, null, null, () -> converter.convert(current, received));
     }
 
     /**
