@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Pauses channels and repairs messages through one node. The journal learns only of what the node has confirmed. */
@@ -90,6 +91,24 @@ final class Operator {
             reopened(facts, begin);
         } else if (result instanceof RepairResult.Refused refused) {
             journal.report(facts.violation("could not be edited: " + refused.why()));
+        }
+    }
+
+    /** Enters a message twice, as a double click does. */
+    void enter(ChannelSpec spec, Message message) {
+        Content content = message.content();
+        ChannelFacts channel = journal.channel(spec);
+        Supplier<RepairResult> click = () ->
+                inbox.enter(spec.id(), message.name(), content.bytes(), message.attributes(content), ACTOR, WHY);
+        Instant before = Instant.now();
+        RepairResult result = click.get();
+        journal.note(result.getClass().getSimpleName());
+        if (result instanceof RepairResult.Done) {
+            MessageFacts facts = new MessageFacts(channel, message, InboxMessage.ENTERED + message.name(), before);
+            channel.messages.add(facts);
+            if (click.get() instanceof RepairResult.Done) {
+                journal.report(facts.violation("was entered twice"));
+            }
         }
     }
 

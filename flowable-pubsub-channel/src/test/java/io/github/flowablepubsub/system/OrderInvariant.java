@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.system;
 
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import java.time.Instant;
 import java.util.Comparator;
@@ -86,6 +87,7 @@ final class OrderInvariant {
     private static boolean arrivesFirst(MessageFacts older, MessageFacts message) {
         return older.channel.spec.orderingKeys()
                 && !older.wasEdited()
+                && !message.id.startsWith(InboxMessage.ENTERED) // it has no ordering key
                 && message.message.content().readable()
                 && older.publishedKey().equals(message.publishedKey())
                 && !older.deadLettered

@@ -47,6 +47,9 @@ final class RandomSteps {
                 repair();
             }
         }
+        if (!channel.afterCorrelation()) {
+            keys.forEach(key -> script.add(new EnterMessage(channel, script.message(key, "packed", Fault.NONE), 0)));
+        }
         script.release();
         return script.steps();
     }
