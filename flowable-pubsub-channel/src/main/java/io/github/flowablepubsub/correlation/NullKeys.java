@@ -59,12 +59,17 @@ public final class NullKeys extends AbstractFlowableEventListener {
      * @param configuration the subscription's hash; null if it has no correlation
      */
     public static boolean isNullKey(Map<String, String> parameters, @Nullable String configuration) {
-        if (configuration == null || parameters.values().stream().noneMatch(NullKeys::isExpression)) {
-            return false;
+        return configuration != null && configuration.equals(hashOfNullKey(parameters));
+    }
+
+    /** Returns the hash of a key whose expressions are all null or empty; null if it has no expression. */
+    public static @Nullable String hashOfNullKey(Map<String, String> parameters) {
+        if (parameters.values().stream().noneMatch(NullKeys::isExpression)) {
+            return null;
         }
         Map<String, Object> values = new HashMap<>();
         parameters.forEach((name, value) -> values.put(name, isExpression(value) ? "" : value));
-        return configuration.equals(CommandContextUtil.getEventRegistry().generateKey(values));
+        return CommandContextUtil.getEventRegistry().generateKey(values);
     }
 
     private static boolean isExpression(String value) {

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.WaitingInstance;
@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.flowable.engine.impl.util.CommandContextUtil;
 
 /**
  * Finds the instances that wait for a message's event with another spelling of its key, or with a null key in its
@@ -73,20 +73,13 @@ final class SimilarKeys {
 
     private List<WaitRow> withNullKey(WaitQuery query, List<Expectation> groups) {
         Set<String> hashes = groups.stream()
-                .map(group -> group.point().parameters())
-                .filter(parameters -> !parameters.isEmpty())
-                .map(parameters -> new HashMap<String, Object>(
-                        Maps.transformValues(parameters, value -> value.contains("{") ? "" : value)))
-                .map(CommandContextUtil.getEventRegistry()::generateKey)
+                .map(group -> NullKeys.hashOfNullKey(group.point().parameters()))
+                .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         return hashes.isEmpty()
                 ? List.of()
-                : query
-                        .known(session.instances()
-                                .waitsWith(query.cutoffs(groups), hashes, WaitQuery.hasCases(), MAX_COMPARED))
-                        .stream()
-                        .filter(query.keys()::isNullKey)
-                        .toList();
+                : query.known(session.instances()
+                        .waitsWith(query.cutoffs(groups), hashes, WaitQuery.hasCases(), MAX_COMPARED));
     }
 
     private static Map<String, String> hashes(List<String> keys, List<Expectation> groups) {
