@@ -7,7 +7,7 @@ type Choice = { name: string; label: string; all: string; values: (string | unde
 type Question = { title: string; content: Content; button: HTMLButtonElement; needsReason?: boolean };
 
 type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; mayRetryJobs: boolean; csrf?: { header: string; token: string } };
-type Result = { result: string; state?: string; why?: string };
+type Result = { id?: number; result: string; state?: string; why?: string };
 
 type ChannelKey = { channel: string; channelTenant?: string };
 type Channel = ChannelKey & {
@@ -25,9 +25,11 @@ type Group = ChannelKey & { state: string; reason?: string; messages: number; ol
 type Groups = { groups: Group[]; complete: boolean };
 type Message = ChannelKey & {
   id: number; messageId: string; event?: string; tenant?: string; correlationKey?: string; orderKey: string; orderingKey?: string;
-  state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string;
+  state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string; cause?: string; exception?: string; entered: boolean;
   publishedAt: string; receivedAt: string; nextAttempt?: string; waitingSince?: string; alarmedAt?: string; failedSince?: string;
 };
+type MessageFailure = ChannelKey & { state: string; reason: string; activity?: string; exception?: string; since: string; ids: number[]; examples: Message[] };
+type MessageFailures = { groups: MessageFailure[]; complete: boolean };
 type MessagePage = { messages: Message[]; next?: number };
 type Count = { event?: string; state: string; reason?: string; messages: number };
 type InboxSelection = { ids: number[]; counts: Count[]; complete: boolean };
@@ -36,16 +38,29 @@ type LastError = { summary: string; details?: string; detailsHidden: boolean };
 type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
 type Receiver = { instance?: string; businessKey?: string; activity?: string; activityName?: string; since?: string };
 type MessageDetails = Message & MessageContent & {
-  diagnosis: { cause: string; nextStep: string; blockedBy?: number };
+  diagnosis: { cause: string; nextStep: string; blockedBy?: number; enteredInstead?: number };
   candidates?: (Receiver & { receiver: string })[];
   cleared: boolean;
   original?: MessageContent;
   lastError?: LastError;
 };
 type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
+type Draft = {
+  id: string; channel: { key: string; tenantId: string }; channels: Draft["channel"][]; event: string;
+  fields: { name: string; type: string; key: boolean; value?: string }[]; body: string; attributes: Record<string, string>;
+  problem?: string; ifRealMessageComes: string;
+};
+type Finding = { code: string; file: string; tenantId: string; element: string; problem: string; consequence: string; fix: string; severity: "ERROR" | "HINT" };
+type Findings = { findings: Finding[]; hints?: Finding[] };
+
+/** A row of the overview. `name` is its plain text for screen readers, and `where` has a second line in small type. */
+type Problem = {
+  severity: "STOPPED" | "FAILING" | "STALLED"; count: number; href?: string; name: string; what: Content; cause?: Content;
+  where: [Content, string?]; since?: string; action?: Content; details(): Promise<Content>;
+};
 
 type Wait = Receiver & {
-  instance: string; correlationKey?: string; activityName?: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean;
+  subscription: string; instance: string; correlationKey?: string; activityName?: string; since: string; event: string; optional: boolean; expectedBy?: string; overdue: boolean;
   channel: string; nullKey: boolean;
 };
 type WaitGroup = { process: string; processName?: string; activity: string; activityName?: string; event: string; waits: number; overdue: number };
@@ -58,12 +73,13 @@ type Sends = { channels: { channel: string; pending: number; failing: number; de
 
 type AuditOperation = { first: AuditEntry; entries: number; channels: string[] };
 type AuditEntry = ChannelKey & {
-  id: number; at: string; actor?: string; action: string; why?: string; detail?: string; messageId?: string; correlationKey?: string; instance?: string;
+  id: number; at: string; actor?: string; action: string; why?: string; detail?: string; row?: number; messageId?: string; correlationKey?: string; instance?: string;
 };
 type Position = { activity: string; name?: string; kind: "USER_TASK" | "TIMER" | "CALL" | "JOIN" | "OTHER"; due?: string };
 type Instance = {
   id: string; name: string; businessKey?: string; correlationKey?: string; caller?: string; started?: string; ended?: string;
   activityNames: Record<string, string>; status: "RUNNING" | "SUSPENDED" | "ENDED" | "TERMINATED" | "CANCELLED"; tenant: string; positions: Position[];
+  ending?: { endEvent?: string; subProcess?: string };
 };
 type Similar = { instances: Wait[]; own: Instance[]; key?: string };
 type Suspended = { count: number; instances: { id: string; process: string; key?: string }[] };
@@ -72,11 +88,12 @@ type FailedJob = {
   nextAttempt?: string; exception?: string; error?: string; cause?: string;
 };
 type JobCounts = { failing: number; deadLettered: number };
-type JobGroup = { id: string; process: string; tenant: string; example: FailedJob; counts: JobCounts };
+type JobGroup = { id: string; process: string; tenant: string; example: FailedJob; counts: JobCounts; since?: string };
 type FailedJobs = { counts: JobCounts; groups: JobGroup[]; groupCount: number; complete: boolean };
 type JobMembers = { jobs: FailedJob[]; keys: Record<string, string>; retryable: string[] };
 type Entry = { at: string } & (
   | { kind: "STARTED" | "ENDED"; instance: string }
+  | { kind: "REACHED"; instance: string; activity: string }
   | { kind: "RECEIVED"; row: number; channel: string; event?: string; state: string; reason?: string }
   | { kind: "DELIVERED"; event?: string; instance: string; activity?: string }
   | { kind: "SENT"; channel: string; event: string; instance: string; activity: string }
@@ -87,6 +104,8 @@ type Timeline = {
   entries: Entry[]; instances: Instance[]; waiting: Wait[]; unsent: Send[]; failedJobs: FailedJob[]; suggestions: string[]; complete: boolean;
   moreSuggestions: boolean;
 };
+type Strays = { misspelt: Message[]; keyless: { filter: Filter; messages: number }[] };
+type Circumstances = { pauses: Pause[]; strays: Strays; messages: MessageDetails[] };
 type Order = {
   key?: string;
   instance(id: string): Instance | undefined;

@@ -84,13 +84,11 @@ final class ConsoleBench {
         measure("overview", () -> {
             long found = sideBySide(
                     () -> inbox.groups().groups().size(),
-                    () -> inbox.overdue(10).instanceCount(),
-                    () -> inbox.sends(10).unsent().size(),
+                    () -> inbox.failedMessages().groups().size(),
                     () -> inbox.failedJobs(20).counts().total(),
-                    () -> inbox.suspended(10).count(),
-                    () -> inbox.findNewest(InboxFilter.UNFINISHED, Long.MAX_VALUE, 10)
-                            .messages()
-                            .size());
+                    () -> inbox.sends(50).unsent().size(),
+                    () -> inbox.overdue(200).instanceCount(),
+                    () -> inbox.suspended(10).count());
             inbox.lastDay();
             return found;
         });
@@ -109,8 +107,13 @@ final class ConsoleBench {
 
     private void measureOrders() throws SQLException {
         String instance = ConsoleData.instanceId(db, 4711);
+        InboxFilter keyless = new InboxFilter(
+                List.of(MessageState.PARKED), Models.CHANNEL, null, null, null, null, null, null, null, null, true);
         measure("order page", () -> {
             inbox.search(instance);
+            sideBySide(
+                    () -> inbox.similarMessages("A-4711").size(),
+                    () -> inbox.count(keyless).size());
             inbox.diagram(instance);
             return inbox.progress(instance).isPresent() ? 1 : 0;
         });

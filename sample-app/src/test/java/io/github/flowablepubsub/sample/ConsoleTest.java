@@ -70,12 +70,11 @@ class ConsoleTest extends ConsoleFixture {
     @Order(1)
     void anOperatorSeesBothTokensAndDeliversToTheRightOne_andTheOrderIsInvoicedOnce() throws IOException {
         browser.open(page);
-        assertThat(browser.textWith("3 parked messages.*Connected.*Delivered 8.*" + ORDER))
+        assertThat(browser.textWith("3\\s+Parked.*Delivered 8.*Connected"))
                 .contains("AMBIGUOUS", "NO_MATCH", "UNREADABLE", "Logged in as erika");
         isAccessible();
-        browser.picture("console", 1000);
 
-        browser.enter("Message " + ORDER);
+        browser.enter("1: Parked, Several receivers, channel auftragRueckmeldungen");
         Orders orders = app.getBean(Orders.class);
         List<String> tokens =
                 orders.waiting(ORDER).stream().map(Execution::getId).toList();
@@ -88,7 +87,7 @@ class ConsoleTest extends ConsoleFixture {
         browser.picture("console-message", 1000);
 
         browser.enter("Deliver to this one: execution " + tokens.get(1));
-        browser.textWith("Deliver this message\\?.*" + tokens.get(1));
+        browser.textWith("Deliver the message auftragAbgeschlossen for " + ORDER + "\\?.*" + tokens.get(1));
         isAccessible();
         browser.enter("Deliver");
         assertThat(browser.textWith("The message was delivered.*It was delivered at.*Timeline"))
@@ -113,7 +112,7 @@ class ConsoleTest extends ConsoleFixture {
         assertThat(inbox.get(message.id()).orElseThrow().finishedBy()).isEqualTo("kermit");
         browser.textWith("kermit discarded the message: doppelt");
         browser.open(page + "#/" + parked(Reason.NO_MATCH).id());
-        assertThat(browser.textWith("Parked NO_MATCH")).doesNotContain("Nothing was done");
+        assertThat(browser.textWith("Parked: No instance waits NO_MATCH")).doesNotContain("Nothing was done");
     }
 
     @Test
@@ -127,9 +126,9 @@ class ConsoleTest extends ConsoleFixture {
                 .until(() -> inbox.find(unreadable, 0, 1000).messages().size() == 300);
         browser.open("about:blank");
         browser.open(page);
-        browser.textWith("300\\s+\\S+ Parked UNREADABLE");
-        browser.click(By.xpath("//button[starts-with(@aria-label, 'Discard all: Parked UNREADABLE')]"));
-        browser.textWith("Discard 300 messages of channel auftragRueckmeldungen, parked as UNREADABLE\\?");
+        browser.textWith("300\\s+Parked: Unreadable UNREADABLE");
+        browser.click(By.xpath("//button[starts-with(@aria-label, 'Discard all: Parked, Unreadable')]"));
+        browser.textWith("Discard 300 parked messages of channel auftragRueckmeldungen, with reason “Unreadable”\\?");
         server.publish("auftrag-rueckmeldungen", "kommt danach", Map.of());
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> inbox.find(unreadable, 0, 1000).messages().size() == 301);
@@ -155,7 +154,7 @@ class ConsoleTest extends ConsoleFixture {
         InboxMessage message = inbox.find(filter, 0, 1).messages().get(0);
         assertThat(message.messageId()).isEqualTo(id);
         browser.open("about:blank");
-        browser.open(page);
+        browser.open(page + "#/messages");
         assertThat(browser.textWith("onerror")).contains(SCRIPT);
         browser.open(page + "#/" + message.id());
         assertThat(browser.textWith("Attributes.*Body")).contains(SCRIPT, body);
@@ -348,7 +347,8 @@ class ConsoleTest extends ConsoleFixture {
         server.createTopic("exports");
         server.createSubscription("exports-sub", "exports");
         browser.click(By.linkText("Overview"));
-        assertThat(browser.textWith("1 failed send.*Dead-lettered.*NOT_FOUND")).contains(IMAGE);
+        press("Unsent: Out of retries");
+        assertThat(browser.textWith("1\\s+Unsent.*Dead-lettered.*NOT_FOUND")).contains(IMAGE);
         browser.picture("console-send", 1000);
         press("Retry send");
         confirm("topic created");
@@ -433,13 +433,15 @@ class ConsoleTest extends ConsoleFixture {
         for (String view : List.of("", "#/" + row)) {
             browser.open(asReader + view);
             browser.textWith("read-only.*NO_MATCH.*" + (view.isEmpty() ? "Connected" : "Timeline"));
-            assertThat(browser.run("return document.querySelectorAll('main .actions button').length"))
+            assertThat(browser.run("return document.querySelectorAll('main :is(.actions, .status) button').length"))
                     .isEqualTo(0L);
         }
         for (String path : List.of(
                 "/" + row + "/discard",
                 "/discard",
                 "/messages/" + row + "/edit",
+                "/waits/1/draft",
+                "/channels/auftragRueckmeldungen/enter",
                 "/channels/auftragRueckmeldungen/pause",
                 "/sends/1/retry")) {
             assertThat(browser.run("return import('./api.js').then(api => api.post('" + path

@@ -219,7 +219,9 @@ class OperatorTasksTest extends ConsoleFixture {
                         () -> assertThat(List.of(overdueGauge("payments"), overdueGauge(""), overdueGauge("orders")))
                                 .containsExactly(3.0, 3.0, 0.0));
         open("");
-        assertThat(sees("\n3 overdue instances\n")).contains("SO-1001", "SO-1003", "Await payment");
+        sees("\n3\\s+Overdue\n.*Await payment");
+        press("Overdue: paymentReceived");
+        sees("SO-1001.*SO-1003");
     }
 
     @Test
@@ -230,7 +232,7 @@ class OperatorTasksTest extends ConsoleFixture {
                 .contains("29 waits Sales order Await payment paymentReceived 3 overdue")
                 .doesNotContain("SO-1030");
         isAccessible("waiting");
-        browser.picture("console-waiting", 620);
+        browser.picture("console-waiting", 604);
         browser.click(By.linkText("Next page"));
         assertThat(sees("SO-1030.*First page")).doesNotContain("SO-1001", "Next page");
         browser.click(By.linkText("First page"));
@@ -257,7 +259,7 @@ class OperatorTasksTest extends ConsoleFixture {
                 .doesNotContain("SO-1015");
         isAccessible("message");
         browser.picture("console-similar", 460);
-        press("Edit to SO-1005");
+        press("Edit to this key: SO-1005");
         press("Preview");
         sees("Matches SO-1005 at Await payment");
         browser.wholePictures("edit");
@@ -309,15 +311,15 @@ class OperatorTasksTest extends ConsoleFixture {
                 "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = dateadd(day, -2, RECEIVED_AT_) where ID_ >= ?", late);
         long recent = publish("orders", "orderCancelled", "SO-0999", MessageState.PARKED);
         open("");
-        sees("9 parked messages.*Newest unfinished");
+        sees("9\\s+Parked\n.*Inbound channels");
         isAccessible("overview");
-        browser.click(By.cssSelector("a[aria-label^='9 messages: Parked NO_MATCH']"));
+        browser.click(By.cssSelector("a[aria-label^='9: Parked, No instance waits']"));
         sees("\n9 messages\n");
         browser.click(By.linkText("Clear filter"));
         sees("\n10 messages\n");
         choose("state", "Parked");
         sees("\n9 messages\n");
-        choose("reason", "NO_MATCH");
+        choose("reason", "No instance waits");
         soon().until(() -> "reason".equals(browser.run("return document.activeElement.name")));
         choose("event", "orderCancelled");
         sees("\n5 messages\n");
@@ -326,7 +328,7 @@ class OperatorTasksTest extends ConsoleFixture {
         assertThat(browser.run("return location.hash"))
                 .isEqualTo("#/messages?state=PARKED&reason=NO_MATCH&event=orderCancelled&olderThan=1d");
         press("Discard all 4");
-        sees("Discard 4 messages parked as NO_MATCH, with event orderCancelled, older than 1 day\\?");
+        sees("Discard 4 parked messages with reason “No instance waits”, with event orderCancelled, older than 1 day\\?");
         isAccessible("bulk");
 
         // While the dialog is open, an older and a newer message come to match the filter.
@@ -410,6 +412,7 @@ class OperatorTasksTest extends ConsoleFixture {
         app.getBean(RuntimeService.class).startProcessInstanceByKey("booking", Map.of("orderId", "SO-3001"));
         soon().until(() -> inbox.sends(1).channels().stream().anyMatch(channel -> channel.deadLettered() == 1));
         open("");
+        press("Unsent: Out of retries");
         browser.textWith("Dead-lettered orderChanged to carrier for SO-3001");
         server.createTopic("carrier");
         press("Retry send");
@@ -461,7 +464,8 @@ class OperatorTasksTest extends ConsoleFixture {
         soon().until(() -> inbox.modelFindings().size() == 2);
 
         open("");
-        assertThat(sees("2 model findings.*MISSING_CORRELATION in refund.bpmn20.xml, at payment"))
+        press("Model finding");
+        assertThat(sees("2\\s+Model finding.*MISSING_CORRELATION in refund.bpmn20.xml, at payment"))
                 .contains("It takes any order's message.", MARKUP);
         assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
                 .isNull();

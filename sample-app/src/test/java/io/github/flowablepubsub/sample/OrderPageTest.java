@@ -390,7 +390,7 @@ class OrderPageTest extends ConsoleFixture {
         Timeline order = placeTroubled("SO-1009");
         browser.open("about:blank");
         browser.open(page);
-        browser.textWith("Overdue instances.*Outbound channels");
+        browser.textWith("Overdue: paymentReceived.*Outbound channels");
         assertThat(requests()).noneMatch(url -> url.contains("visualization"));
 
         browser.run(

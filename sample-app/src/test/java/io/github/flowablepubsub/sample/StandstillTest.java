@@ -46,7 +46,7 @@ import org.springframework.security.web.SecurityFilterChain;
 @Tag("once")
 class StandstillTest extends ConsoleFixture {
 
-    private static final String NOTHING = "Nothing is overdue, failing, parked, paused or suspended";
+    private static final String NOTHING = "Nothing is parked, failing, overdue or suspended.";
 
     private static final String MODEL =
             """
@@ -187,7 +187,8 @@ class StandstillTest extends ConsoleFixture {
 
     private String verdict() throws IOException {
         open("", "Inbound channels");
-        return String.valueOf(browser.run("return document.querySelector('h2').textContent"));
+        return String.valueOf(browser.run("return [...document.querySelectorAll('.counts .needed, .incident .diagnosis')]"
+                + ".map(each => each.textContent).join(', ')"));
     }
 
     private void pressAndConfirm(String selector, String result) throws IOException {
@@ -208,15 +209,15 @@ class StandstillTest extends ConsoleFixture {
         JdbcTemplate database = app.getBean(JdbcTemplate.class);
         database.update("update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(day, -2, CREATED_)");
         assertThat(firstSentence("RMA-1001")).startsWith("The message parcelReceived has been overdue since ");
-        assertThat(verdict()).isEqualTo("1 overdue instance");
+        assertThat(verdict()).isEqualTo("1 Overdue");
 
         runtime.suspendProcessInstanceById(instance);
         assertThat(firstSentence("RMA-1001")).isEqualTo("Parcel return is suspended.");
         assertThat(browser.textWith("Suspended")).doesNotContain("Running");
-        assertThat(verdict()).isEqualTo("1 suspended instance, 1 overdue instance");
+        assertThat(verdict()).isEqualTo("1 Overdue, 1 Suspended");
 
         inbox.pause(new ChannelId("orderUpdates", ""), ChannelPause.Scope.DELIVERY, "kermit", "maintenance");
-        assertThat(verdict()).startsWith("1 paused channel, ");
+        open("", "Channel orderUpdates is paused.*maintenance.*orderUpdates Paused");
         browser.wholePictures("overview-paused");
         InboxMessage held = parcel("RMA-1001", MessageState.OPEN);
         assertThat(firstSentence("RMA-1001"))
@@ -228,7 +229,7 @@ class StandstillTest extends ConsoleFixture {
         browser.type(By.name("why"), "check the parcel\n");
         browser.textWith("The message was parked");
         assertThat(firstSentence("RMA-1001")).isEqualTo("The message parcelReceived has arrived, but is parked.");
-        assertThat(verdict()).startsWith("1 parked message, ");
+        assertThat(verdict()).startsWith("1 Parked, ");
         pressAndConfirm("#notices button", "The channel was resumed");
 
         runtime.activateProcessInstanceById(instance);
@@ -239,19 +240,19 @@ class StandstillTest extends ConsoleFixture {
         assertThat(firstSentence("RMA-1001"))
                 .isEqualTo("The message parcelReceived has arrived, but its delivery fails.");
         browser.wholePictures("order-failing");
-        assertThat(verdict()).startsWith("1 failing message, ");
+        assertThat(verdict()).startsWith("1 Failing, ");
 
         failing.put("RMA-1001", "refund");
         inbox.retry(inbox.get(held.id()).orElseThrow().seen(), "erika"); // skips the backoff
         soon().until(() -> inbox.failedJobs(1).counts().deadLettered() == 1);
-        assertThat(verdict()).isEqualTo("1 failed job");
+        assertThat(verdict()).isEqualTo("1 Failed jobs");
         assertThat(firstSentence("RMA-1001")).isEqualTo("The step “Refund” has failed, and is out of retries.");
         Accessibility.check(browser);
 
         failing.remove("RMA-1001");
         pressAndConfirm(".diagnosis button", "The job was retried");
         soon().until(() -> inbox.sends(1).channels().get(0).deadLettered() == 1);
-        assertThat(verdict()).isEqualTo("1 failed send");
+        assertThat(verdict()).isEqualTo("1 Unsent");
         assertThat(firstSentence("RMA-1001"))
                 .isEqualTo("Sending refunded to customers has failed, and is out of retries.");
 
@@ -287,18 +288,16 @@ class StandstillTest extends ConsoleFixture {
                     .doesNotContain("DOWN", "The bank");
         }
 
-        assertThat(open("", "3 failed jobs.*3 dead-lettered at Refund in Parcel return"))
-                .contains("The bank refused RMA-2001 java.net.ConnectException")
+        assertThat(open("", "3\\s+Failed job: Out of retries.*Refund\\s+Parcel return"))
+                .contains("ConnectException The bank refused RMA-2001")
                 .doesNotContain("Wrapper text");
-        browser.look(1280, "light");
-        browser.picture("console-jobs", 300);
-        browser.click(By.tagName("summary"));
-        browser.textWith("Dead-lettered Refund in RMA-2003");
+        browser.click(By.className("unfold"));
+        browser.textWith("RMA-2003\\s+Dead-lettered: The bank refused RMA-2003");
         browser.wholePictures("overview-jobs");
         Accessibility.check(browser);
 
         failing.clear();
-        pressAndConfirm("details li:last-child button", "The job was retried.*2 failed jobs");
+        pressAndConfirm(".members li:last-child button", "The job was retried.*2\\s+Failed jobs");
         pressAndConfirm("[aria-label='Retry all: Refund in Parcel return']", "2 jobs were retried");
         soon().until(() -> inbox.failedJobs(1).counts().total() == 0);
         open("/audit", "erika retried 2 jobs");
@@ -341,7 +340,7 @@ class StandstillTest extends ConsoleFixture {
                 .isEqualTo("Messages");
         assertThat(open("/" + padded, "RMA-1021␣.*Waiting with a similar key")).doesNotContain("RMA-1021#");
         browser.wholePictures("message-whitespace");
-        browser.click(By.cssSelector("[aria-label='Edit to RMA-1021']"));
+        browser.click(By.cssSelector("[aria-label='Edit to this key: RMA-1021']"));
         browser.click(By.xpath("//button[text()='Preview']"));
 
         assertThat(browser.textWith("Matches RMA-1021 at Await parcel")).doesNotContain("This edit takes");
@@ -373,7 +372,7 @@ class StandstillTest extends ConsoleFixture {
         assertThat(firstSentence("Walk-in"))
                 .isEqualTo("No message parcelReceived can match, because the instance waits with a null key.");
         browser.wholePictures("order-null-key");
-        open("/waiting", "Walk-in[^\\n]*Null key");
+        open("/waiting", "Walk-in[^\\n]*\\s+Null key");
         browser.wholePictures("waiting-null-key");
         runtime.deleteProcessInstance(instance, "withdrawn");
     }

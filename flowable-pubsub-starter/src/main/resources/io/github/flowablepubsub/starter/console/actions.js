@@ -74,7 +74,7 @@ export function report(...text) {
  * @param {Question} question
  * @param {string} path
  * @param {object} body
- * @param {string | ((state?: string) => string)} success the text, or a function of the message's new state
+ * @param {string | ((result: Result) => Content)} success the text, or a function that makes it
  */
 export async function change(question, path, body, success) {
   const given = await confirmChange(question);
@@ -83,13 +83,14 @@ export async function change(question, path, body, success) {
   }
   try {
     /** @type {Result} */
-    const { result, state, why } = await post(path, { ...body, ...given });
+    const answer = await post(path, { ...body, ...given });
+    const { result, state, why } = answer;
     if (result === "notAsSeen") {
       report(`Nothing was done: the message has changed since you looked. It is now ${word(state ?? "gone").toLowerCase()}.`);
     } else if (result === "done") {
-      report(typeof success === "string" ? success : success(state));
+      report(typeof success === "string" ? success : success(answer));
     } else {
-      report(`${why}.`);
+      report(`${why?.replace(/\.$/, "")}.`);
     }
   } catch (error) {
     report(`The change was not confirmed: ${errorText(error)}`);

@@ -12,6 +12,7 @@ const ACTIONS = {
   PARK: "parked the message",
   DELIVER: "delivered the message",
   EDIT: "edited and retried the message",
+  ENTER: "entered the message",
   PAUSE: "paused the channel",
   RESUME: "resumed the channel",
   RETRY_SEND: "retried the send",

@@ -3,7 +3,7 @@ import { announce, confirmChange, mainButton, report } from "./actions.js";
 import { get, post, query } from "./api.js";
 import { ageText } from "./filter.js";
 import { keyText } from "./keys.js";
-import { badge, count, el, errorText, table, word } from "./page.js";
+import { badge, count, el, errorText, isFailing, reasonLabel, table, word } from "./page.js";
 
 const STEP = 250;
 const BULK = {
@@ -23,7 +23,7 @@ export async function changeMatching(action, filter) {
     if (selection.ids.length === 0) {
       report("Nothing was done: no unfinished message matches any more.");
     } else {
-      await confirmAndRun(action, filter, selection, count(selection.ids.length, "message") + describe(filter));
+      await confirmAndRun(action, filter, selection, describe(selection.ids.length, filter));
     }
   } catch (error) {
     report(`Nothing was done: ${errorText(error)}`);
@@ -42,17 +42,34 @@ export function changeSelected(action, filter, messages) {
   return confirmAndRun(action, filter, { ids, counts, complete: true }, count(ids.length, "selected message"));
 }
 
-/** @param {Filter} filter */
-function describe({ channel, channelTenant, state, reason, event, correlationKey, olderThan }) {
-  const states = state?.split(",").map((each) => word(each).toLowerCase()).join(" or ");
+/**
+ * Changes the messages of a group that the overview has counted.
+ * @param {keyof BULK} action
+ * @param {MessageFailure} group
+ */
+export function changeGroup(action, { channel, channelTenant = "", state, reason, activity, ids }) {
+  const filter = { channel, channelTenant, state, reason };
+  const selection = { ids: action === "discard" ? ids.toReversed() : ids, counts: [], complete: true };
+  return confirmAndRun(action, filter, selection, describe(ids.length, filter) + (activity ? `, at ${activity}` : ""));
+}
+
+/**
+ * Describes the messages of a filter: "7 parked messages of channel orders, older than 1 day".
+ * @param {number} number
+ * @param {Filter} filter
+ */
+function describe(number, { channel, channelTenant, state, reason, event, correlationKey, withoutKey, olderThan, newerThan }) {
+  const states = state?.split(",").map((each) => (isFailing({ state: each, reason }) ? "failing" : word(each).toLowerCase()));
   const criteria = [
     channel && `of channel ${channel}${channelTenant ? " of " + channelTenant : ""}`,
-    reason ? `${states ?? "unfinished"} as ${reason}` : states,
+    reason && `with reason “${reasonLabel(reason)}”`,
     event && `with event ${event}`,
     correlationKey && `with key ${keyText(correlationKey)}`,
+    withoutKey === "true" && "without a key",
     olderThan && `older than ${ageText(olderThan)}`,
+    newerThan && `newer than ${ageText(newerThan)}`,
   ].filter(Boolean);
-  return criteria.length > 0 ? " " + criteria.join(", ") : "";
+  return `${count(number, states ? states.join(" or ") + " message" : "message")} ${criteria.join(", ")}`.trim();
 }
 
 /**
@@ -65,13 +82,13 @@ async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
   const [name, effect, done] = BULK[action];
   const rows = counts.map(({ messages, event = "unknown event", state, reason }) => [count(messages, "message"), event, badge(state, reason)]);
   const content = [
-    table("Affected messages", ["Count", "Event", "State"], rows),
+    rows.length > 0 && table("Affected messages", ["Count", "Event", "State"], rows),
     el("p", {}, effect, !complete && " More messages match; repeat this for the others."),
   ];
   const given = await confirmChange({ title: `${name} ${what}?`, content, button: mainButton(`${name} ${count(ids.length)}`), needsReason: action === "discard" });
   if (given) {
     // A message is skipped if it has meanwhile moved to a state that the operator was not shown.
-    const state = [...new Set(counts.map((each) => each.state))].join();
+    const state = [...new Set(counts.map((each) => each.state))].join() || filter.state;
     await runInSteps("/" + action, ids, { ...given, ...filter, channel: filter.channel ?? "*", state }, { label: `${name} ${what}`, thing: "message", done });
   }
 }

@@ -52,7 +52,7 @@ function isDown({ up, state }) {
 }
 
 /** @param {ChannelKey} key */
-function nameOf({ channel, channelTenant }) {
+export function nameOf({ channel, channelTenant }) {
   return channelTenant ? `${channel} of ${channelTenant}` : channel;
 }
 
@@ -68,10 +68,10 @@ function showChannel(channel, paused) {
     { class: isDown(channel) && "down" },
     session.mayPause && el("p", { class: "actions" }, toggle),
     el("p", {}, el("b", {}, nameOf(channel)), paused && el("span", { class: "trouble" }, " Paused")),
-    el("p", {}, el("span", { "aria-hidden": "true", class: "sign" }, isDown(channel) ? "!" : sign), " ", state, channel.since && [" since ", time(channel.since)]),
-    channel.why && el("p", {}, channel.why),
-    channel.findings?.map((finding) => el("p", {}, `${channel.subscription}: ${finding}`)),
-    channel.lastMessage && el("p", { class: "quiet" }, `Last message ${ago(channel.lastMessage)}, ${count(channel.stored ?? 0)} since start-up`),
+    el("p", { class: "small" }, el("span", { "aria-hidden": "true", class: "sign" }, isDown(channel) ? "!" : sign), " ", state, channel.since && [" since ", time(channel.since)]),
+    channel.why && el("p", { class: "small" }, channel.why),
+    channel.findings?.map((finding) => el("p", { class: "small" }, `${channel.subscription}: ${finding}`)),
+    channel.lastMessage && el("p", { class: "small quiet" }, `Last message ${ago(channel.lastMessage)}, ${count(channel.stored ?? 0)} since start-up`),
   );
 }
 

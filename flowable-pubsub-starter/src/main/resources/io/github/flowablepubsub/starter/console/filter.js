@@ -39,6 +39,9 @@ export function ageText(age) {
 /** @type {Choice} */
 export const AGE = { name: "olderThan", label: "Older than", all: "Any age", values: AGES, text: ageText };
 
+/** @type {Choice} */
+export const RECENCY = { ...AGE, name: "newerThan", label: "Newer than" };
+
 /**
  * The controls of a filter. Criteria without a control are shown as links that remove them.
  * @param {string} path
@@ -53,7 +56,7 @@ export function showFilter(path, filter, choices, others) {
     { class: "filter", role: "group", "aria-label": "Filter" },
     choices.map((choice) => showChoice(path, filter, choice)),
     removable.map(([name, label]) =>
-      el("a", { href: address(path, { ...filter, [name]: undefined }), class: "chip", title: "Remove from the filter" }, `${label}: ${keyText(filter[name] ?? "")} ✕`),
+      el("a", { href: address(path, { ...filter, [name]: undefined }), class: "chip", title: "Remove from the filter" }, name === "withoutKey" ? label : `${label}: ${keyText(filter[name] ?? "")}`, " ✕"),
     ),
     Object.values(filter).some((value) => value !== undefined) && el("a", { href: address(path, {}) }, "Clear filter"),
   );

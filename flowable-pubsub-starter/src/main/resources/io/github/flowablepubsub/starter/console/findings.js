@@ -2,27 +2,27 @@
 import { el } from "./page.js";
 
 /**
- * @typedef {object} Finding
- * @property {string} code
- * @property {string} file
- * @property {string} tenantId
- * @property {string} element
- * @property {string} problem
- * @property {string} consequence
- * @property {string} fix
- * @property {"ERROR" | "HINT"} severity
+ * @param {Findings} response
+ * @returns {Problem[]}
  */
+export function findingProblems({ findings }) {
+  const files = [...new Set(findings.map(({ file }) => file))];
+  /** @type {Problem} */
+  const problem = {
+    severity: "STALLED",
+    count: findings.length,
+    name: "Model findings",
+    what: "Model finding",
+    cause: findings[0]?.problem,
+    where: [files[0], files.slice(1).join(", ")],
+    details: async () => el("ul", { class: "cards" }, findings.map(showFinding)),
+  };
+  return findings.length > 0 ? [problem] : [];
+}
 
-/** @param {{findings: Finding[], hints?: Finding[]}} response */
-export function showFindings({ findings, hints = [] }) {
-  return [
-    findings.length > 0 && [el("h3", {}, "Model findings"), el("ul", { class: "cards" }, findings.map(showFinding))],
-    hints.length > 0 && [
-      el("h3", {}, "Model hints"),
-      el("p", { class: "quiet" }, "Hints are guesses: the model may be correct."),
-      el("ul", { class: "cards" }, hints.map(showFinding)),
-    ],
-  ];
+/** @param {Findings} response */
+export function showHints({ hints = [] }) {
+  return hints.length > 0 && [el("h3", {}, "Model hints"), el("p", { class: "quiet" }, "Hints are guesses: the model may be correct."), el("ul", { class: "cards" }, hints.map(showFinding))];
 }
 
 /** @param {Finding} finding */

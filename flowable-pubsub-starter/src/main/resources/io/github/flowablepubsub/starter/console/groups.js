@@ -1,43 +1,98 @@
-/** Unfinished messages by channel, state and reason, with bulk operations. */
-import { session } from "./api.js";
-import { changeMatching } from "./bulk.js";
+/** The overview's problems with messages. Those that are queued, or wait for an instance, are no problem. */
+import { get, query, session } from "./api.js";
+import { changeGroup, changeMatching } from "./bulk.js";
+import { nameOf } from "./channels.js";
 import { address } from "./filter.js";
-import { ago, badge, count, el, time, word } from "./page.js";
+import { messageLink, showError } from "./list.js";
+import { badge, code, count, el, exceptionName, isFailing, reasonLabel, sentence, word } from "./page.js";
+import { bulkButton } from "./problems.js";
 
-/** @param {Groups} response */
-export function showGroups({ groups }) {
-  const order = ["PARKED", "WAITING", "OPEN"];
-  const sorted = groups.toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
-  return [
-    el("h3", {}, "Unfinished messages"),
-    sorted.length === 0 && el("p", {}, "Every message has been delivered or discarded."),
-    el("ul", {}, sorted.map(showGroup)),
-  ];
+const UNFOLDED = 10;
+
+/** The reasons for which a message waits until an operator acts. */
+const BLOCKED = ["SUSPENDED", "NO_EVENT_DEFINITION"];
+
+/**
+ * @param {Group[]} groups
+ * @param {MessageFailures} failures
+ * @returns {Problem[]}
+ */
+export function messageProblems(groups, failures) {
+  const failed = failures.groups;
+  // Failures are grouped only up to a limit. Beyond it, the whole group is shown as well, with its true count.
+  /** @param {Group} group */
+  const isSplit = (group) => failures.complete && failed.some((each) => nameOf(each) === nameOf(group) && each.state === group.state && each.reason === group.reason);
+  const others = groups.filter((group) => !isSplit(group) && (group.state === "PARKED" || isFailing(group) || (group.state === "WAITING" && BLOCKED.includes(group.reason ?? ""))));
+  return [...failed.map(failureProblem), ...others.map(groupProblem)];
 }
 
-/** @param {Group} group */
-function showGroup(group) {
+/** @param {Group | MessageFailure} group */
+function common(group) {
   const { state, reason, channel, channelTenant = "" } = group;
   const filter = { state, reason, channel, channelTenant };
-  const name = `${word(state)} ${reason ?? ""}, channel ${channel}`;
-  return el(
-    "li",
-    { class: state },
-    el("a", { href: address("/messages", filter), class: "number", "aria-label": `${count(group.messages, "message")}: ${name}` }, count(group.messages)),
-    el(
-      "div",
-      {},
-      el("p", {}, badge(state, reason), " in ", el("b", {}, channel), channelTenant && ` of ${channelTenant}`),
-      el("p", { class: "quiet" }, "since ", time(group.oldest), ", ", ago(group.oldest)),
-      group.advice && el("p", {}, group.advice),
-      session.mayWrite &&
-        reason &&
-        el(
-          "p",
-          { class: "actions" },
-          el("button", { click: () => changeMatching("retry", filter), "aria-label": `Retry all: ${name}` }, "Retry all"),
-          el("button", { click: () => changeMatching("discard", filter), "aria-label": `Discard all: ${name}` }, "Discard all"),
-        ),
-    ),
-  );
+  /** @type {Record<string, Problem["severity"]>} */
+  const severities = { PARKED: "STOPPED", OPEN: "FAILING", WAITING: "STALLED" };
+  const name = `${isFailing(group) ? "Failing" : word(state)}, ${reasonLabel(reason ?? "no reason")}, channel ${nameOf(group)}`;
+  return { filter, severity: severities[state], name, what: badge(state, reason), href: address("/messages", filter) };
+}
+
+/**
+ * A message that is still retried, or waits, is not offered for discarding.
+ * @param {string} state
+ * @param {string} name
+ * @param {(action: "retry" | "discard") => unknown} change
+ */
+function buttons(state, name, change) {
+  return session.mayWrite && state !== "WAITING" && [bulkButton("Retry", name, () => change("retry")), state === "PARKED" && bulkButton("Discard", name, () => change("discard"))];
+}
+
+/**
+ * @param {Group} group
+ * @returns {Problem}
+ */
+function groupProblem(group) {
+  const { filter, ...problem } = common(group);
+  const details = async () => showMembers((await get(query({ ...filter, limit: UNFOLDED }))).messages, group.messages);
+  return {
+    ...problem,
+    href: group.messages === 1 ? "#/" + group.newest : problem.href,
+    count: group.messages,
+    cause: group.advice,
+    where: [nameOf(group)],
+    since: group.oldest,
+    details,
+    // Without a reason, the filter would also match the messages of the other groups.
+    action: group.reason && buttons(group.state, problem.name, (action) => changeMatching(action, filter)),
+  };
+}
+
+/**
+ * @param {MessageFailure} group
+ * @returns {Problem}
+ */
+function failureProblem(group) {
+  const { activity, exception, ids, examples } = group;
+  const problem = common(group);
+  const name = [problem.name, activity, exception].filter(Boolean).join(", ");
+  return {
+    ...problem,
+    name,
+    count: ids.length,
+    cause: [exception && [exceptionName(exception), " "], sentence(examples[0].cause ?? "")],
+    where: activity ? [code(activity), nameOf(group)] : [nameOf(group)],
+    since: group.since,
+    details: async () => showMembers(examples, ids.length),
+    action: buttons(group.state, name, (action) => changeGroup(action, group)),
+  };
+}
+
+/**
+ * @param {Message[]} messages
+ * @param {number} total
+ */
+function showMembers(messages, total) {
+  return [
+    el("ul", {}, messages.map((message) => el("li", {}, messageLink(message), showError(message)))),
+    total > messages.length && el("p", { class: "quiet" }, `These are the first ${messages.length} of ${count(total)}.`),
+  ];
 }

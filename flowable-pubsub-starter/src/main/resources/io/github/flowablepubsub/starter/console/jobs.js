@@ -1,8 +1,9 @@
-/** Failed jobs of asynchronous steps and timers: those of one order, and the overview's groups. */
+/** Failed jobs of asynchronous steps and timers: those of one order, and the groups of all. */
 import { change, confirmChange, mainButton, report } from "./actions.js";
 import { get, query, session } from "./api.js";
 import { runInSteps } from "./bulk.js";
-import { count, el, errorText, fill, orderLink, time } from "./page.js";
+import { code, count, el, errorText, exceptionName, fill, orderLink, time } from "./page.js";
+import { bulkButton, showProblems } from "./problems.js";
 
 const STATES = { DEAD_LETTERED: "Dead-lettered", FAILING: "Failing", RETRYING: "Being retried", SUSPENDED: "Suspended" };
 const LISTED = 50;
@@ -35,7 +36,7 @@ export function retryButton(job) {
 
 /** @param {FailedJob} job */
 function showCause({ error, cause = error, exception }) {
-  return el("p", {}, cause, exception && [" ", el("code", { class: cause && "quiet" }, exception)]);
+  return el("p", {}, cause, exception && [" ", code(exception)]);
 }
 
 /**
@@ -55,35 +56,51 @@ function showJob(job, instance) {
   );
 }
 
-/** @param {FailedJobs} response */
-export function showJobGroups({ groups, groupCount, complete }) {
-  return (
-    groups.length > 0 && [
-      el("h3", {}, "Failed jobs"),
-      el("ul", { class: "cards" }, groups.map(showGroup)),
-      groupCount > groups.length && el("p", { class: "quiet" }, `These are the ${count(groups.length)} largest of ${count(groupCount, "group")}.`),
-      !complete && el("p", { class: "quiet" }, "The groups count only the first 20,000 jobs."),
-    ]
-  );
+/** @param {HTMLElement} view */
+export function jobsView(view) {
+  return fill(view, get("/jobs/failed?limit=1000"), (/** @type {FailedJobs} */ jobs) => [
+    el("h2", {}, count(jobs.counts.failing + jobs.counts.deadLettered, "failed job")),
+    jobs.groups.length > 0 && showProblems(jobProblems(jobs)),
+    showJobLimits(jobs),
+  ]);
 }
 
-/** @param {JobGroup} group */
-function showGroup(group) {
-  const { id, process, tenant, example, counts } = group;
-  const numbers = [counts.deadLettered > 0 && `${count(counts.deadLettered)} dead-lettered`, counts.failing > 0 && `${count(counts.failing)} failing`];
-  const total = counts.deadLettered + counts.failing;
-  const members = el("div", {});
-  const load = () => details.open && fill(members, get("/jobs/group" + query({ q: id, limit: LISTED })), (found) => showMembers(found, total));
-  /** @type {HTMLDetailsElement} */
-  const details = el("details", { toggle: load }, el("summary", {}, total === 1 ? "Show the job" : "Show the jobs"), members);
-  return el(
-    "li",
-    {},
-    session.mayRetryJobs && el("p", { class: "actions" }, el("button", { click: () => retryGroup(group), "aria-label": `Retry all: ${stepOf(example)} in ${process}` }, "Retry all")),
-    el("p", {}, el("b", { class: "trouble" }, numbers.filter(Boolean).join(", ")), " at ", el("b", {}, stepOf(example)), ` in ${process}`, tenant && ` of ${tenant}`),
-    showCause(example),
-    details,
-  );
+/** @param {FailedJobs} jobs */
+export function showJobLimits({ groups, groupCount, complete }) {
+  return [
+    groupCount > groups.length && el("p", { class: "quiet" }, `These are the ${count(groups.length)} largest of ${count(groupCount)} groups of failed jobs.`),
+    !complete && el("p", { class: "quiet" }, "The groups count only the first 20,000 jobs."),
+  ];
+}
+
+/**
+ * @param {FailedJobs} jobs
+ * @returns {Problem[]}
+ */
+export function jobProblems({ groups }) {
+  return groups.map((group) => {
+    const { id, process, tenant, example, counts, since } = group;
+    const total = counts.deadLettered + counts.failing;
+    const name = `${stepOf(example)} in ${process}`;
+    const mixed = counts.deadLettered > 0 && counts.failing > 0;
+    const state = counts.deadLettered > 0 ? "Out of retries" : "Being retried";
+    return {
+      severity: counts.deadLettered > 0 ? "STOPPED" : "FAILING",
+      count: total,
+      name,
+      what: `Failed job: ${mixed ? `${count(counts.deadLettered)} out of retries, ${count(counts.failing)} being retried` : state}`,
+      cause: causeOf(example),
+      where: [stepOf(example), tenant ? `${process} of ${tenant}` : process],
+      since,
+      details: async () => showMembers(await get("/jobs/group" + query({ q: id, limit: LISTED })), total),
+      action: session.mayRetryJobs && bulkButton("Retry", name, () => retryGroup(group)),
+    };
+  });
+}
+
+/** @param {FailedJob} job */
+function causeOf({ error, cause = error, exception }) {
+  return [exception && [exceptionName(exception), " "], cause];
 }
 
 /**
@@ -91,9 +108,10 @@ function showGroup(group) {
  * @param {number} total
  */
 function showMembers({ jobs, keys }, total) {
+  const items = jobs.map((job) => el("li", {}, orderLink(job.instance, keys[job.instance]), el("span", { class: "small" }, el("span", { class: "quiet" }, STATES[job.state], ": "), job.cause ?? job.error), retryButton(job)));
   return [
     jobs.length === 0 && el("p", {}, "No job of this group is left."),
-    el("ul", {}, jobs.map((job) => showJob(job, orderLink(job.instance, keys[job.instance])))),
+    el("ul", {}, items),
     jobs.length === LISTED && total > LISTED && el("p", { class: "quiet" }, `These are the first ${LISTED} of ${count(total)}.`),
   ];
 }

@@ -1,25 +1,16 @@
-/** Lists of messages: the newest on the overview, and the view in which they are filtered, selected and changed. */
+/** The view in which messages are filtered, selected and changed. */
 import { get, query, session } from "./api.js";
 import { changeMatching, changeSelected } from "./bulk.js";
-import { AGE, pick, showFilter, showPages } from "./filter.js";
+import { AGE, RECENCY, pick, showFilter, showPages } from "./filter.js";
 import { keyText } from "./keys.js";
-import { ago, badge, count, el, fill, table, time, word } from "./page.js";
+import { badge, count, el, exceptionName, fill, reasonLabel, sentence, table, timeAndAge, word } from "./page.js";
 
 const PATH = "/messages";
 const PAGE = 50;
-const NEWEST = 10;
 const UNFINISHED = ["PARKED", "WAITING", "OPEN"];
 const STATES = [...UNFINISHED, "DONE", "DISCARDED"];
-const CRITERIA = ["state", "reason", "event", "channel", "channelTenant", "correlationKey", "olderThan"];
-const COLUMNS = ["Key", "State", "Event", "Channel", "Received"];
-
-/** @param {HTMLElement} target */
-export function loadNewest(target) {
-  return fill(target, get(query({ newest: true, limit: NEWEST })), (/** @type {MessagePage} */ { messages }) => [
-    messages.length > 0 && [el("h3", {}, "Newest unfinished messages"), table("Messages", COLUMNS, messages.map((message) => showRow(message)))],
-    el("p", { class: "pages" }, el("a", { href: "#" + PATH }, "Filter and select messages")),
-  ]);
-}
+const CRITERIA = ["state", "reason", "event", "channel", "channelTenant", "correlationKey", "withoutKey", "olderThan", "newerThan"];
+const COLUMNS = ["Key", "State", "Error", "Event", "Channel", "Received"];
 
 /**
  * @param {HTMLElement} view
@@ -38,7 +29,7 @@ export function messagesView(view, parameters) {
     const onlyUnfinished = states.every((each) => UNFINISHED.includes(each));
     return [
       el("h2", {}, onlyUnfinished ? (capped ? "At least " : "") + count(total, "message") : "Messages"),
-      showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels), { channelTenant: "Channel tenant", correlationKey: "Key" }),
+      showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels), { channelTenant: "Channel tenant", correlationKey: "Key", withoutKey: "Without a key" }),
       messages.length === 0 ? el("p", {}, "No message matches.") : showMessages(messages, filter, total),
       showPages(PATH, filter, { after: parameters.after, next }, ["Newest", "Older"]),
     ];
@@ -67,10 +58,11 @@ function countMatching({ counts, limit }, { event, reason }) {
 function choices(filter, seen, channels) {
   return [
     { name: "state", label: "State", all: filter.correlationKey ? "All" : "Unfinished", values: STATES, text: (state) => state.split(",").map(word).join(", ") },
-    { name: "reason", label: "Reason", all: "All", values: seen.map(({ reason }) => reason).toSorted() },
+    { name: "reason", label: "Reason", all: "All", values: seen.map(({ reason }) => reason).toSorted(), text: reasonLabel },
     { name: "event", label: "Event", all: "All", values: seen.map(({ event }) => event).toSorted() },
     { name: "channel", label: "Channel", all: "All", values: channels.map(({ channel }) => channel).toSorted() },
     AGE,
+    RECENCY,
   ];
 }
 
@@ -78,9 +70,22 @@ function choices(filter, seen, channels) {
  * @param {Message} message
  * @param {Content} [box]
  */
-function showRow({ id, correlationKey = "no key", state, reason, event = "unknown", channel, receivedAt }, box) {
-  const link = el("a", { href: "#/" + id, "aria-label": `Message ${keyText(correlationKey)}` }, keyText(correlationKey));
-  return [[box, link], badge(state, reason), event, channel, [time(receivedAt), ", ", el("span", { class: "quiet whole" }, ago(receivedAt))]];
+function showRow(message, box) {
+  const { state, reason, event = "unknown", channel, receivedAt } = message;
+  return [[box, messageLink(message)], badge(state, reason), showError(message), event, channel, timeAndAge(receivedAt)];
+}
+
+/** @param {Message} message */
+export function messageLink({ id, correlationKey = "no key" }) {
+  return el("a", { href: "#/" + id, "aria-label": `Message ${keyText(correlationKey)}` }, keyText(correlationKey));
+}
+
+/**
+ * A message's error in short. Its page has all of it.
+ * @param {Message} message
+ */
+export function showError({ cause, exception }) {
+  return (cause || exception) && el("span", { class: "brief" }, exception && [exceptionName(exception), " "], sentence(cause ?? ""));
 }
 
 /**

@@ -1,20 +1,14 @@
 /** One message: cause, next step and buttons; then diagram, timeline and content. */
-import { change, mainButton } from "./actions.js";
 import { get, query, session } from "./api.js";
 import { editMessage } from "./edit.js";
 import { keyText } from "./keys.js";
 import { showOrder } from "./order.js";
 import { ago, badge, count, el, fill, orderLink, section, sentence, time } from "./page.js";
+import { act } from "./repair.js";
 import { loadSimilar } from "./similar.js";
 
 const POLL_MILLIS = 2000;
 const MAX_BODY = 100_000;
-const ACTIONS = {
-  retry: ["Retry", "It gets a new time to live.", "retried"],
-  discard: ["Discard", "No process will receive it.", "discarded"],
-  park: ["Park", "It is not delivered and does not expire until you retry it.", "parked"],
-  deliver: ["Deliver", "Only this receiver gets it: ", "delivered"],
-};
 
 /**
  * @param {HTMLElement} view
@@ -55,18 +49,19 @@ function followDelivery(view, shown) {
  * @param {HTMLElement} order
  */
 function showMessage(message, order) {
-  const { cause, nextStep, blockedBy } = message.diagnosis;
+  const { cause, nextStep, blockedBy, enteredInstead } = message.diagnosis;
   const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
   // For other reasons the error repeats what the page shows.
   const errorIsCause = unfinished && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
   return [
     el("h2", {}, keyText(message.correlationKey ?? "Message without a key")),
-    el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `received ${ago(message.receivedAt)}`))),
+    el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `${message.entered ? "entered" : "received"} ${ago(message.receivedAt)}`))),
     el(
       "div",
       { class: `diagnosis ${message.state}` },
       el("p", { class: "title" }, sentence(cause)),
       el("p", {}, sentence(nextStep), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]),
+      enteredInstead !== undefined && el("p", {}, el("a", { href: "#/" + enteredInstead }, "Open the entered message")),
       unfinished && session.mayWrite && showButtons(message),
       message.lastError && showError(message.lastError, errorIsCause),
     ),
@@ -106,17 +101,6 @@ function showButtons(message) {
   );
 }
 
-/**
- * @param {keyof ACTIONS} action
- * @param {Message} message
- * @param {string} [receiver]
- */
-function act(action, { id, state, attempts, nextAttempt }, receiver) {
-  const [name, text, done] = ACTIONS[action];
-  const question = { title: `${name} this message?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" || action === "park" };
-  return change(question, `/${id}/${action}`, { state, attempts, nextAttempt, receiver }, `The message was ${done}.`);
-}
-
 /** @param {MessageDetails} message */
 function showCandidates(message) {
   const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
@@ -144,7 +128,7 @@ function showFacts(message) {
     "Ordering key": message.orderingKey,
     Tenant: message.tenant,
     "Channel tenant": message.channelTenant,
-    Published: at(message.publishedAt),
+    Published: !message.entered && at(message.publishedAt),
     "Waiting since": at(message.waitingSince),
     Alerted: at(message.alarmedAt),
     "Failing since": at(message.failedSince),

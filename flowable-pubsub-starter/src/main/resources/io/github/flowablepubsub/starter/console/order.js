@@ -3,32 +3,59 @@ import { get, query } from "./api.js";
 import { loadDiagram } from "./diagram.js";
 import { showFailedJobs } from "./jobs.js";
 import { keyText } from "./keys.js";
-import { ago, el, fill, orderLink, table, time } from "./page.js";
+import { el, fill, orderLink, table, time, timeAndAge } from "./page.js";
+import { refresh } from "./refresh.js";
 import { showUnsent } from "./sends.js";
-import { showStandstill } from "./standstill.js";
-import { statusLabel } from "./status.js";
+import { loadCircumstances, showStandstill } from "./standstill.js";
+import { showEnding, statusLabel } from "./status.js";
 import { showTimeline } from "./timeline.js";
-import { deadline } from "./waiting.js";
+import { showStatus } from "./waiting.js";
+
+/** Soon enough to show the outcome of an action, whose delivery or job runs after the page has loaded. */
+const FIRST_REFRESH_MILLIS = 2000;
 
 /**
  * @param {HTMLElement} view
  * @param {string} q
  */
 export function searchView(view, q) {
-  return fill(view, get("/orders/search" + query({ q })), async (/** @type {Timeline} */ found) => {
-    const { entries, instances, waiting } = found;
-    const order = orderOf(instances);
-    const [standstill, history] = await Promise.all([showStandstill(found, order), showHistory(found, order, q)]);
-    return [
-      el("h2", {}, keyText(order.key ?? q)),
-      standstill,
-      showSuggestions(found),
-      entries.length === 0 && showWhatWasSearched(q, found),
-      showFailures(found, order),
-      showWaiting(waiting, order),
-      history,
-    ];
-  });
+  let shown = "";
+  const load = async () => {
+    const response = loadOrder(q);
+    // Drawing an unchanged order again would reset the zoom of its diagrams.
+    const now = await response.then(JSON.stringify, () => "");
+    if (!now || now !== shown) {
+      shown = now;
+      await fill(view, response, ({ found, circumstances }) => showFound(q, found, circumstances));
+    }
+  };
+  refresh(view, load, FIRST_REFRESH_MILLIS);
+  return load();
+}
+
+/** @param {string} q */
+async function loadOrder(q) {
+  /** @type {Timeline} */
+  const found = await get("/orders/search" + query({ q }));
+  return { found, circumstances: await loadCircumstances(found) };
+}
+
+/**
+ * @param {string} q
+ * @param {Timeline} found
+ * @param {Circumstances} circumstances
+ */
+async function showFound(q, found, circumstances) {
+  const order = orderOf(found.instances);
+  return [
+    el("h2", {}, keyText(order.key ?? q)),
+    showStandstill(found, circumstances, order),
+    showSuggestions(found),
+    found.entries.length === 0 && showWhatWasSearched(q, found),
+    showFailures(found, order),
+    showWaiting(found, order),
+    await showHistory(found, order, q),
+  ];
 }
 
 /** @param {Timeline} timeline */
@@ -102,17 +129,23 @@ function showFailures({ failedJobs, unsent }, order) {
 }
 
 /**
- * @param {Wait[]} waits
+ * What the order needs in order to go on, and then the messages that it may get.
+ * @param {Timeline} timeline
  * @param {Order} order
  */
-function showWaiting(waits, order) {
-  const rows = waits.map((wait) => [
-    wait.activity && order.activity(wait.instance, wait.activity),
-    order.link(wait.instance),
-    wait.event,
-    [time(wait.since), ", ", ago(wait.since)],
-    deadline(wait),
-  ]);
+function showWaiting({ instances, waiting, entries }, order) {
+  const reached = entries.filter((entry) => entry.kind === "REACHED");
+  const steps = instances.flatMap(({ id, positions }) =>
+    positions
+      .filter(({ kind }) => kind === "USER_TASK" || kind === "TIMER")
+      .map(({ activity, name = activity, due }) => {
+        const since = reached.find((entry) => entry.instance === id && entry.activity === activity)?.at;
+        return [name, order.link(id), due ? "A timer" : "A user", since && timeAndAge(since), due ? ["Fires at ", time(due)] : "Open task"];
+      }),
+  );
+  /** @param {Wait} wait */
+  const showWait = (wait) => [wait.activity && order.activity(wait.instance, wait.activity), order.link(wait.instance), wait.event, timeAndAge(wait.since), showStatus(wait)];
+  const rows = [...waiting.filter(({ optional }) => !optional).map(showWait), ...steps, ...waiting.filter(({ optional }) => optional).map(showWait)];
   return rows.length > 0 && [el("h3", {}, "Waiting now"), table("Waiting now", ["Activity", "Process", "Waits for", "Since", "Status"], rows)];
 }
 
@@ -150,7 +183,7 @@ function showInstances(instances, order) {
       [orderLink(id, name), caller && el("span", { class: "called" }, ` called by ${caller.name}`)],
       [...new Set([businessKey, correlationKey])].flatMap((key) => (key ? keyText(key) : [])).join(", ") || keyText(order.keyOf(id) ?? ""),
       started && time(started),
-      el("span", { class: status === "SUSPENDED" && "trouble" }, statusLabel(instance), ended && [" at ", time(ended)]),
+      el("span", { class: status === "SUSPENDED" && "trouble" }, statusLabel(instance), ended && [" at ", time(ended)], showEnding(instance)),
       el("code", { class: "quiet" }, id),
     ];
   });

@@ -1,103 +1,93 @@
-/** What needs attention: parked messages, failed jobs and sends, pauses, and suspended or overdue instances. */
+/** The whole incident on one screen: counts, problems, the day's chart and the channels. */
 import { get } from "./api.js";
 import { showChannels, showNotices } from "./channels.js";
 import { showDay } from "./chart.js";
-import { showFindings } from "./findings.js";
-import { showGroups } from "./groups.js";
-import { showJobGroups } from "./jobs.js";
-import { loadNewest } from "./list.js";
-import { byId, count, el, fill, orderLink, section } from "./page.js";
-import { showOutbound, showUnsent } from "./sends.js";
-import { showOverdue } from "./waiting.js";
+import { address } from "./filter.js";
+import { findingProblems, showHints } from "./findings.js";
+import { messageProblems } from "./groups.js";
+import { jobProblems, showJobLimits } from "./jobs.js";
+import { byId, count, el, fill, isFailing, section } from "./page.js";
+import { showProblems } from "./problems.js";
+import { refresh } from "./refresh.js";
+import { countUnsent, sendProblems, showOutbound } from "./sends.js";
+import { suspendedProblems } from "./suspended.js";
+import { overdueProblems } from "./waiting.js";
 
-const REFRESH_MILLIS = 15_000;
+/** @typedef {Awaited<ReturnType<typeof loadState>>} State */
+
+async function loadState() {
+  /** @type {[Groups, MessageFailures, FailedJobs, Sends, Waits, Suspended, Findings]} */
+  const [messages, failures, jobs, sends, overdue, suspended, modelCheck] = await Promise.all([
+    get("/groups"),
+    get("/messages/failed"),
+    get("/jobs/failed?limit=20"),
+    get("/sends/unsent?limit=50"),
+    get("/instances/overdue?limit=200"),
+    get("/instances/suspended?limit=10"),
+    get("/findings"),
+  ]);
+  return { messages, failures, jobs, sends, overdue, suspended, modelCheck };
+}
 
 /** @param {HTMLElement} view */
 export function overviewView(view) {
-  const [verdict, overdue, unsent, groups, inbound, outbound, chart, list] = ["verdict", "overdue", "unsent", "groups", "channels", "channels", "chart", "list"].map(section);
-  const findings = section("findings");
-  const [jobs, suspended] = ["jobs", "suspended"].map(section);
-  view.append(verdict, findings, jobs, unsent, suspended, overdue, el("div", { class: "columns" }, groups, el("div", {}, inbound, outbound, chart)), list);
+  const [counts, problems, hints, chart, inbound, outbound] = ["counts", "incident", "hints", "chart", "channels", "channels"].map(section);
+  view.append(counts, el("div", { class: "columns" }, el("div", {}, problems, hints), el("div", { class: "side" }, chart, inbound, outbound)));
   view.removeAttribute("aria-busy");
-  const load = () => {
-    const [counts, waits, sends, node] = ["/groups", "/instances/overdue?limit=10", "/sends/unsent?limit=10", "/channels"].map(get);
-    const found = get("/findings");
-    const [failed, halted] = ["/jobs/failed?limit=20", "/instances/suspended?limit=10"].map(get);
-    return Promise.all([
-      fill(verdict, Promise.all([counts, waits, sends, found, failed, halted, node]), (all) => showVerdict(...all)),
-      fill(findings, found, showFindings),
-      fill(jobs, failed, showJobGroups),
-      fill(suspended, halted, showSuspended),
-      fill(overdue, waits, showOverdue),
-      fill(unsent, sends, showSends),
-      fill(groups, counts, showGroups),
+  const load = async () => {
+    const all = loadState();
+    const node = get("/channels");
+    await Promise.all([
+      fill(counts, all, showCounts),
+      fill(problems, all, showIncident),
+      fill(hints, all, ({ modelCheck }) => showHints(modelCheck)),
       fill(inbound, node, showChannels),
-      fill(outbound, sends, showOutbound),
+      fill(outbound, all, ({ sends }) => showOutbound(sends)),
       fill(byId("notices"), node, showNotices),
-      loadNewest(list),
     ]);
+    return fill(chart, get("/day"), showDay);
   };
   refresh(view, load);
-  return load().then(() => fill(chart, get("/day"), showDay));
+  return load();
 }
 
-/** @param {Sends} sends */
-function showSends({ unsent, correlationKeys }) {
-  return showUnsent(unsent, ({ instance, businessKey = correlationKeys[instance] }) => ["for ", orderLink(instance, businessKey)]);
-}
-
-/** @param {Suspended} suspended */
-function showSuspended({ count: total, instances }) {
-  return (
-    total > 0 && [
-      el("h3", {}, "Suspended instances"),
-      el("p", { class: "pages" }, instances.map(({ id, process, key }) => el("span", {}, orderLink(id, key), ` in ${process}`)), total > instances.length && `and ${count(total - instances.length)} more`),
-    ]
+/** @param {State} state */
+function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
+  /** @param {Group[]} some */
+  const sum = (some) => some.reduce((total, group) => total + group.messages, 0);
+  const failing = groups.filter(isFailing);
+  const reasons = new Set(failing.map(({ reason }) => reason));
+  /** @type {(label: string, number: number, href: string, needsOperator?: boolean) => Content} */
+  const tile = (label, number, href, needsOperator = number > 0) =>
+    el("li", {}, el("a", { href, class: needsOperator && "needed" }, el("b", {}, count(number)), " ", label));
+  return el(
+    "ul",
+    { "aria-label": "Counts" },
+    tile("Parked", sum(groups.filter(({ state }) => state === "PARKED")), "#/messages?state=PARKED"),
+    tile("Failing", sum(failing), address("/messages", { state: "OPEN", reason: reasons.size > 1 ? undefined : (failing[0]?.reason ?? "PROCESS_FAILED") })),
+    tile("Failed jobs", jobs.counts.failing + jobs.counts.deadLettered, "#/jobs"),
+    tile("Unsent", countUnsent(sends), "#/sends", sends.channels.some(({ failing, deadLettered }) => failing + deadLettered > 0)),
+    tile("Overdue", overdue.instanceCount, "#/waiting?status=overdue"),
+    tile("Suspended", suspended.count, "#/suspended"),
+    tile("Waiting messages", sum(groups.filter(({ state }) => state === "WAITING")), "#/messages?state=WAITING", false),
   );
 }
 
-/**
- * Reloads periodically, while the view is visible and nobody is using it.
- * @param {HTMLElement} view
- * @param {() => Promise<unknown>} load
- */
-function refresh(view, load) {
-  setTimeout(async () => {
-    if (!view.isConnected) {
-      return;
-    }
-    if (!document.hidden && !view.querySelector(":focus, details[open]") && !document.querySelector("dialog")) {
-      await load();
-    }
-    refresh(view, load);
-  }, REFRESH_MILLIS);
-}
-
-/**
- * @param {Groups} counts
- * @param {Waits} overdue
- * @param {Sends} sends
- * @param {{findings: unknown[]}} modelCheck
- * @param {FailedJobs} jobs
- * @param {Suspended} suspended
- * @param {Channels} node
- */
-function showVerdict({ groups, complete }, overdue, sends, modelCheck, jobs, suspended, node) {
-  /** @param {Group[]} some */
-  const messages = (some) => some.reduce((sum, group) => sum + group.messages, 0);
-  const problems = Object.entries({
-    "parked message": messages(groups.filter(({ state }) => state === "PARKED")),
-    "failing message": messages(groups.filter(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"))),
-    "failed job": jobs.counts.failing + jobs.counts.deadLettered,
-    "failed send": sends.channels.reduce((sum, { failing, deadLettered }) => sum + failing + deadLettered, 0),
-    "paused channel": node.pauses.length,
-    "suspended instance": suspended.count,
-    "blocked message": messages(groups.filter(({ state, reason }) => state === "WAITING" && reason === "SUSPENDED")),
-    "overdue instance": overdue.instanceCount,
-    "model finding": modelCheck.findings.length,
-  }).filter(([, number]) => number > 0);
+/** @param {State} state */
+function showIncident({ messages, failures, jobs, sends, overdue, suspended, modelCheck }) {
+  const problems = [
+    ...messageProblems(messages.groups, failures),
+    ...jobProblems(jobs),
+    ...sendProblems(sends),
+    ...overdueProblems(overdue),
+    ...suspendedProblems(suspended),
+    ...findingProblems(modelCheck),
+  ];
   return [
-    el("h2", { class: problems.length > 0 && "alarm" }, problems.map(([what, number]) => count(number, what)).join(", ") || "Nothing is overdue, failing, parked, paused or suspended"),
-    !complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
+    el("h2", {}, "Problems"),
+    problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, "Nothing is parked, failing, overdue or suspended."),
+    showJobLimits(jobs),
+    !failures.complete && el("p", { class: "quiet" }, "Only the oldest 5,000 failed messages are grouped by cause. The rows without a cause count all of them."),
+    !messages.complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
   ];
 }

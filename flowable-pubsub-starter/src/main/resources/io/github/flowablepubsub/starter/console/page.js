@@ -61,14 +61,65 @@ export function word(state) {
   return STATES[state]?.[1] ?? state;
 }
 
+/** @type {Record<string, string>} */
+const REASONS = {
+  NO_MATCH: "No instance waits",
+  SUSPENDED: "Receiver suspended",
+  HELD_BACK: "Behind an older message",
+  AMBIGUOUS: "Several receivers",
+  UNREADABLE: "Unreadable",
+  NO_EVENT_DEFINITION: "Event not deployed",
+  NO_CORRELATION_VALUE: "No key",
+  DUPLICATE_CONFLICT: "Conflicting duplicate",
+  DEAD_LETTERED: "Dead letter of Pub/Sub",
+  UNIQUE_INSTANCE_EXISTS: "Instance exists",
+  FILTERED: "Filtered out",
+  PROCESS_FAILED: "Process failed",
+  INFRASTRUCTURE_FAILED: "Infrastructure failed",
+  IN_WORK: "Being delivered",
+  PARKED_BY_OPERATOR: "By an operator",
+  SUBSCRIPTION_GONE: "Receiver moved on",
+};
+
 /**
- * A state by sign and word, with its reason.
+ * The plain label of a reason; its code if this version does not know it.
+ * @param {string} reason
+ */
+export function reasonLabel(reason) {
+  return Object.hasOwn(REASONS, reason) ? REASONS[reason] : reason;
+}
+
+/** @param {{ state: string, reason?: string }} message */
+export function isFailing({ state, reason = "" }) {
+  return state === "OPEN" && reason.endsWith("_FAILED");
+}
+
+/**
+ * A state by sign and word, with its reason as a label and a code.
  * @param {string} state
  * @param {string} [reason]
  */
 export function badge(state, reason) {
-  const sign = el("span", { "aria-hidden": "true", class: "sign" }, STATES[state]?.[0] ?? "?");
-  return el("span", { class: "badge " + state }, sign, " ", word(state), reason && [" ", el("code", {}, reason)]);
+  const [symbol, name] = isFailing({ state, reason }) ? ["!", "Failing"] : (STATES[state] ?? ["?", state]);
+  const sign = el("span", { "aria-hidden": "true", class: "sign" }, symbol);
+  const why = reason && [Object.hasOwn(REASONS, reason) && `: ${REASONS[reason]}`, " ", code(reason)];
+  return el("span", { class: "badge " + name.toUpperCase() }, el("span", { class: "whole" }, sign, " ", name), why);
+}
+
+/**
+ * A technical name in small type, beside a plain label.
+ * @param {string} name
+ */
+export function code(name) {
+  return el("code", { class: "aside" }, name);
+}
+
+/**
+ * An exception's class without its package, which its tooltip has.
+ * @param {string} exception
+ */
+export function exceptionName(exception) {
+  return el("code", { class: "aside", title: exception }, exception.slice(exception.lastIndexOf(".") + 1));
 }
 
 const numbers = new Intl.NumberFormat("en");
@@ -110,6 +161,14 @@ export function ago(iso) {
   const units = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
   const [size, unit] = units.find(([size]) => seconds >= size * 2) ?? [1, "s"];
   return Math.floor(seconds / size) + " " + unit + " ago";
+}
+
+/**
+ * A time, and how long ago that was.
+ * @param {string} iso
+ */
+export function timeAndAge(iso) {
+  return [time(iso), ", ", el("span", { class: "quiet whole" }, ago(iso))];
 }
 
 /**

@@ -22,9 +22,25 @@ export function loadSimilar(message) {
       el("ul", { class: "cards" }, own.map((instance) => el("li", {}, orderLink(instance.id, instance.name), " ", showPlace(instance), "."))),
     ],
     key.trim() && key.trim() !== key && el("p", { class: "pages" }, "The key has whitespace around it.", orderLink(key.trim(), `Search for ${key.trim()}`)),
-    instances.length > 0 && [el("h3", {}, "Waiting with a similar key"), el("ul", { class: "cards" }, instances.map((wait) => showSuggestion(message, key, wait)))],
+    instances.length > 0 && [
+      el("h3", {}, instances[0].nullKey ? "Waiting with a null key" : "Waiting with a similar key"),
+      el("ul", { class: "cards" }, instances.map((wait) => (wait.nullKey ? showNullKey(key, wait) : showSuggestion(message, key, wait)))),
+    ],
   ]);
   return target;
+}
+
+/**
+ * @param {string} key
+ * @param {Wait} wait
+ */
+function showNullKey(key, { instance, businessKey = "This instance", activity, activityName = activity }) {
+  return el(
+    "li",
+    {},
+    el("p", {}, el("b", {}, orderLink(instance, businessKey)), ` has the value ${key} now, and is probably the receiver.`),
+    el("p", { class: "quiet" }, `The value was null when it began to wait at ${activityName}, so no message matches. Restart that activity in Flowable.`),
+  );
 }
 
 /**
@@ -37,7 +53,7 @@ function showSuggestion(message, typed, { instance, correlationKey = "", busines
   return el(
     "li",
     {},
-    session.mayEdit && el("p", { class: "actions" }, el("button", { click: edit, "aria-label": `Edit to ${correlationKey}` }, "Edit to this key")),
+    session.mayEdit && el("p", { class: "actions" }, el("button", { click: edit, "aria-label": `Edit to this key: ${correlationKey}` }, "Edit to this key")),
     el("p", {}, el("b", {}, orderLink(instance, correlationKey)), businessKey && businessKey !== correlationKey && ` (${businessKey})`),
     el("p", { class: "quiet" }, activityName && `At ${activityName} `, "since ", time(since)),
   );

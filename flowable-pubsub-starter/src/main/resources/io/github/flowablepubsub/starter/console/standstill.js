@@ -1,14 +1,17 @@
 /** The first sentence of an order's page: why it stands still, and the action that helps. */
 import { get, session } from "./api.js";
 import { resumeButton } from "./channels.js";
+import { listDoubts, loadStrays } from "./doubts.js";
+import { enterButton } from "./enter.js";
 import { retryButton } from "./jobs.js";
-import { el, sentence, time } from "./page.js";
+import { el, isFailing, sentence, time } from "./page.js";
+import { act } from "./repair.js";
 import { retrySendButton } from "./sends.js";
-import { showPlace } from "./status.js";
+import { awaited, showPlace } from "./status.js";
 
 /**
  * @typedef {{ why: Content, next?: Content, action?: Content }} Cause
- * @typedef {Timeline & { order: Order, messages: MessageDetails[], pauses: Pause[] }} Facts
+ * @typedef {Timeline & Circumstances & { order: Order, doubts: Content[] }} Facts
  */
 
 /** The most unfinished messages whose details are loaded, most urgent first. */
@@ -17,28 +20,40 @@ const MAX_WAITS = 3;
 const URGENCY = ["PARKED", "OPEN", "WAITING"];
 
 /** What needs an operator. The first that applies is shown. */
-const PROBLEMS = [troubledMessage, failedJob, failedSend, pausedChannel, suspension, nullKey, overdueMessage];
+const PROBLEMS = [lateMessage, troubledMessage, failedJob, failedSend, pausedChannel, suspension, nullKey, overdueMessage];
 
 /**
+ * Loads what explains a standstill, besides the timeline.
  * @param {Timeline} timeline
- * @param {Order} order
+ * @returns {Promise<Circumstances>}
  */
-export async function showStandstill(timeline, order) {
+export async function loadCircumstances(timeline) {
   const unfinished = timeline.entries
     .filter((entry) => entry.kind === "RECEIVED")
     .filter(({ state }) => URGENCY.includes(state))
     .toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state));
-  const [{ pauses }, ...messages] = await Promise.all([get("/channels"), ...unfinished.slice(0, MAX_MESSAGES).map(({ row }) => get("/" + row))]);
-  const facts = { ...timeline, order, messages, pauses };
+  const [{ pauses }, strays, ...messages] = await Promise.all([get("/channels"), loadStrays(timeline), ...unfinished.slice(0, MAX_MESSAGES).map(({ row }) => get("/" + row))]);
+  return { pauses, strays, messages };
+}
+
+/**
+ * @param {Timeline} timeline
+ * @param {Circumstances} circumstances
+ * @param {Order} order
+ */
+export function showStandstill(timeline, circumstances, order) {
+  const doubts = listDoubts(timeline, circumstances.strays, order);
+  const facts = { ...timeline, ...circumstances, order, doubts };
   const problem = PROBLEMS.map((find) => find(facts)).find(Boolean);
   const cause = problem ?? ordinaryWait(facts) ?? withoutRunningInstance(facts);
   return (
     cause &&
     el(
       "div",
-      { class: problem ? "diagnosis problem" : "diagnosis" },
+      { class: problem || doubts.length > 0 ? "diagnosis problem" : "diagnosis" },
       el("p", { class: "title" }, cause.why),
       cause.next && el("p", {}, cause.next),
+      doubts.map((doubt) => el("p", { class: "doubt" }, doubt)),
       cause.action && el("p", { class: "actions" }, cause.action),
     )
   );
@@ -59,13 +74,32 @@ function nameOf({ event }) {
   return event ? `message ${event}` : "message";
 }
 
+/**
+ * @param {Facts} facts
+ * @returns {Cause | undefined}
+ */
+function lateMessage(facts) {
+  const last = lastEnded(facts);
+  const [message] = facts.messages;
+  if (!last || message?.reason !== "NO_MATCH" || message.state === "OPEN") {
+    return undefined;
+  }
+  const late = Date.parse(message.receivedAt) > Date.parse(last.ended ?? "");
+  const entered = message.diagnosis.enteredInstead !== undefined && " An operator had entered a message in its place.";
+  return {
+    why: `The ${nameOf(message)} ${late ? "came after the end of this order" : "was not delivered before this order ended"}.`,
+    next: [facts.order.link(last.id), " ", showPlace(last), ".", entered, " Discard the message, unless another instance will need it."],
+    action: [session.mayWrite && el("button", { click: () => act("discard", message) }, "Discard the message"), el("a", { href: "#/" + message.id }, "Open the message")],
+  };
+}
+
 /** @param {Facts} facts */
 function troubledMessage({ messages }) {
   const parked = messages.find(({ state }) => state === "PARKED");
   if (parked) {
     return aboutMessage(parked, `The ${nameOf(parked)} has arrived, but is parked.`);
   }
-  const failing = messages.find(({ state, reason }) => state === "OPEN" && reason?.endsWith("_FAILED"));
+  const failing = messages.find(isFailing);
   return (
     failing && {
       ...aboutMessage(failing, `The ${nameOf(failing)} has arrived, but its delivery fails.`),
@@ -159,33 +193,17 @@ function overdueMessage({ waiting }) {
   return (
     wait && {
       why: [`The message ${wait.event} has been overdue since `, time(wait.expectedBy ?? wait.since), "."],
-      next: "Ask its publisher, or check whether it came with another key.",
-      action: el("a", { href: "#/messages" }, "Show unfinished messages"),
+      next: ["Ask its publisher. ", session.mayEdit ? "If the event has happened, you can enter the message." : "Entering it here needs a write role and flowable.pubsub.admin.show-payload."],
+      action: [enterButton(wait), el("a", { href: "#/messages" }, "Show unfinished messages")],
     }
   );
-}
-
-/**
- * What a token waits for, unless that is a message or a send.
- * @param {Position} position
- * @returns {Content}
- */
-function awaited({ kind, activity, name = activity, due }) {
-  switch (kind) {
-    case "USER_TASK":
-      return `the user task “${name}”`;
-    case "TIMER":
-      return [`the timer “${name}”`, due && [" until ", time(due)]];
-    default:
-      return `the step “${name}”`;
-  }
 }
 
 /**
  * @param {Facts} facts
  * @returns {Cause | undefined}
  */
-function ordinaryWait({ instances, waiting, unsent, messages, order }) {
+function ordinaryWait({ instances, waiting, unsent, messages, order, doubts }) {
   const running = instances.filter(({ ended }) => !ended);
   if (running.length === 0) {
     return undefined;
@@ -208,15 +226,28 @@ function ordinaryWait({ instances, waiting, unsent, messages, order }) {
   if (message) {
     return { ...aboutMessage(message, why), next: [`The ${nameOf(message)} has arrived. `, sentence(message.diagnosis.cause)] };
   }
-  return { why, next: own.some(({ kind }) => kind === "USER_TASK") ? "It continues when somebody completes the task." : "There is nothing to do." };
+  if (own.some(({ kind }) => kind === "USER_TASK")) {
+    return { why, next: "It continues when somebody completes the task." };
+  }
+  return { why, next: doubts.length === 0 && "There is nothing to do." };
 }
 
 /**
  * @param {Facts} facts
  * @returns {Cause | undefined}
  */
-function withoutRunningInstance({ instances, messages: [message], order }) {
-  const last = instances.filter(({ id }) => !order.callerOf(id)).toSorted((a, b) => Date.parse(b.ended ?? "") - Date.parse(a.ended ?? ""))[0];
-  const why = last ? [order.link(last.id), " ", showPlace(last), "."] : "No instance with this key was found.";
+function withoutRunningInstance(facts) {
+  const last = lastEnded(facts);
+  const why = last ? [facts.order.link(last.id), " ", showPlace(last), "."] : "No instance with this key was found.";
+  const [message] = facts.messages;
   return message ? aboutMessage(message, why) : last && { why };
+}
+
+/**
+ * The instance that ended last, unless one still runs.
+ * @param {Facts} facts
+ */
+function lastEnded({ instances, order }) {
+  const roots = instances.every(({ ended }) => ended) ? instances.filter(({ id }) => !order.callerOf(id)) : [];
+  return roots.toSorted((a, b) => Date.parse(b.ended ?? "") - Date.parse(a.ended ?? "")).at(0);
 }

@@ -26,5 +26,29 @@ export function statusVerb({ status }) {
  */
 export function showPlace(instance) {
   const activities = instance.positions.map(({ activity, name = activity }) => name);
-  return [statusVerb(instance), instance.ended && [" at ", time(instance.ended)], activities.length > 0 && `, at ${activities.join(" and ")}`];
+  return [statusVerb(instance), instance.ended && [" at ", time(instance.ended)], showEnding(instance), activities.length > 0 && `, at ${activities.join(" and ")}`];
+}
+
+/**
+ * Where an instance has ended, to follow its status: ", with the end event “Paid”".
+ * @param {Instance} instance
+ */
+export function showEnding({ ending }) {
+  return [ending?.subProcess && `, in the sub-process “${ending.subProcess}”`, ending?.endEvent && `, with the end event “${ending.endEvent}”`];
+}
+
+/**
+ * What a token waits for, unless that is a message or a send.
+ * @param {Position} position
+ * @returns {Content}
+ */
+export function awaited({ kind, activity, name = activity, due }) {
+  switch (kind) {
+    case "USER_TASK":
+      return `the user task “${name}”`;
+    case "TIMER":
+      return [`the timer “${name}”`, due && [" until ", time(due)]];
+    default:
+      return `the step “${name}”`;
+  }
 }

@@ -1,18 +1,19 @@
 /** What has happened to one order, oldest first. */
 import { showAction } from "./audit.js";
 import { badge, el, time } from "./page.js";
-import { statusVerb } from "./status.js";
+import { awaited, showEnding, statusVerb } from "./status.js";
 
 /**
  * @param {Timeline} timeline
  * @param {Order} order
  */
 export function showTimeline({ entries, complete }, order) {
+  const entered = new Set(entries.map((entry) => (entry.kind === "ACTION" && entry.audit.action === "ENTER" ? entry.audit.row : undefined)));
   return (
     entries.length > 0 && [
       el("h3", {}, "Timeline"),
       !complete && el("p", { class: "quiet" }, "There is more than a timeline holds. Older entries are left out."),
-      el("ol", { class: "timeline" }, entries.map((entry) => el("li", {}, time(entry.at), el("p", {}, showEntry(entry, order))))),
+      el("ol", { class: "timeline" }, entries.map((entry) => el("li", {}, time(entry.at), el("p", {}, showEntry(entry, order, entered))))),
     ]
   );
 }
@@ -20,19 +21,24 @@ export function showTimeline({ entries, complete }, order) {
 /**
  * @param {Entry} entry
  * @param {Order} order
+ * @param {Set<number | undefined>} entered the rows that operators have entered
  * @returns {Content}
  */
-function showEntry(entry, order) {
+function showEntry(entry, order, entered) {
   /** @param {{ instance: string, activity?: string }} place */
   const where = ({ instance, activity }) => [order.link(instance), activity && ` at ${order.activity(instance, activity)}`];
   switch (entry.kind) {
     case "STARTED":
     case "ENDED": {
       const ended = entry.kind === "ENDED" && order.instance(entry.instance);
-      return [order.callerOf(entry.instance) && "Called process ", order.link(entry.instance), " ", ended ? statusVerb(ended) : "started"];
+      return [order.callerOf(entry.instance) && "Called process ", order.link(entry.instance), " ", ended ? [statusVerb(ended), showEnding(ended)] : "started"];
+    }
+    case "REACHED": {
+      const position = order.instance(entry.instance)?.positions.find(({ activity }) => activity === entry.activity);
+      return position && [order.link(entry.instance), " began to wait for ", awaited(position)];
     }
     case "RECEIVED":
-      return ["Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
+      return [entered.has(entry.row) ? "Entered " : "Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
     case "DELIVERED":
       return [`${entry.event} triggered `, where(entry)];
     case "SENT":

@@ -1,11 +1,13 @@
 /** Instances that wait for a message. */
 import { get, query } from "./api.js";
+import { enterButton } from "./enter.js";
 import { AGE, address, pick, showFilter, showPages } from "./filter.js";
 import { keyText } from "./keys.js";
-import { ago, count, el, fill, orderLink, table, time } from "./page.js";
+import { count, el, fill, orderLink, table, time, timeAndAge } from "./page.js";
 
 const PATH = "/waiting";
 const PAGE = 50;
+const UNFOLDED = 10;
 
 /**
  * A link to an instance by its business key or the key that it waits for, with the other key beside it.
@@ -13,7 +15,7 @@ const PAGE = 50;
  */
 function showInstance({ instance, businessKey, correlationKey }) {
   const other = businessKey && correlationKey !== businessKey && correlationKey;
-  return [orderLink(instance, businessKey || correlationKey), other && el("span", { class: "quiet aside" }, " ", keyText(other))];
+  return [orderLink(instance, businessKey || correlationKey), other && el("span", { class: "quiet plain" }, " ", keyText(other))];
 }
 
 /**
@@ -27,14 +29,22 @@ function showWaits(label, waits) {
     showInstance(wait),
     wait.event,
     [wait.activityName ?? wait.activity, more.length > 0 && el("span", { class: "quiet whole" }, ` (${count(more.length + 1, "token")})`)],
-    [time(wait.since), ", ", el("span", { class: "quiet whole" }, ago(wait.since))],
-    deadline(wait),
+    timeAndAge(wait.since),
+    showStatus(wait),
   ]);
   return table(label, ["Instance", "Waits for", "Activity", "Since", "Status"], rows);
 }
 
+/**
+ * Whether a wait is overdue, and the button that ends it.
+ * @param {Wait} wait
+ */
+export function showStatus(wait) {
+  return el("span", { class: "status" }, el("span", {}, deadline(wait)), enterButton(wait));
+}
+
 /** @param {Wait} wait */
-export function deadline({ expectedBy, overdue, optional, nullKey }) {
+function deadline({ expectedBy, overdue, optional, nullKey }) {
   if (nullKey) {
     return el("span", { class: "alarm" }, "Null key: no message can match. The variable was null or empty when the instance began to wait.");
   }
@@ -45,15 +55,28 @@ export function deadline({ expectedBy, overdue, optional, nullKey }) {
 }
 
 /**
- * The overview's first page of overdue instances.
+ * The overview's problems: one for each activity and event with overdue waits.
  * @param {Waits} overdue
+ * @returns {Problem[]}
  */
-export function showOverdue({ instances, instanceCount, next }) {
-  return instances.length > 0 && [
-    el("h3", {}, "Overdue instances"),
-    showWaits("Overdue instances", instances),
-    next && el("p", { class: "pages" }, el("a", { href: address(PATH, { status: "overdue" }) }, `All ${count(instanceCount, "overdue instance")}`)),
-  ];
+export function overdueProblems({ groups, instances }) {
+  return groups.map((group) => {
+    const { process, activity, event } = group;
+    const href = address(PATH, { status: "overdue", process, activity, event });
+    const oldest = instances.find((wait) => wait.event === event && (!activity || wait.activity === activity));
+    const details = async () => showWaits(`Overdue at ${activityOf(group)}`, (await get("/instances/overdue" + query({ process, activity, event, limit: UNFOLDED }))).instances);
+    return {
+      severity: "STALLED",
+      count: group.overdue,
+      href,
+      name: `Overdue ${event} at ${activityOf(group)}`,
+      what: `Overdue: ${event}`,
+      where: [activityOf(group), processOf(group)],
+      since: oldest?.expectedBy,
+      details,
+      action: el("a", { href }, "Show the orders"),
+    };
+  });
 }
 
 /**

@@ -24,7 +24,8 @@ public final class Accessibility {
         for (int width : List.of(375, 1280)) {
             for (String scheme : List.of("dark", "light")) {
                 browser.look(width, scheme);
-                browser.run("window.found = null; axe.run().then(result => window.found ="
+                browser.run("window.found = null; axe.run({rules: {'label-content-name-mismatch': {enabled: true}}})"
+                        + ".then(result => window.found ="
                         + " result.violations.map(each => each.id + ': ' + each.nodes.map(node => node.html)).join())");
                 await().atMost(Duration.ofMinutes(1)).until(() -> browser.run("return window.found") != null);
                 assertThat(browser.run("return window.found"))

@@ -33,7 +33,7 @@ import org.openqa.selenium.support.ui.WebDriverWait;
 /** Chromium without a window. Whatever is asked for is waited for. */
 public final class Browser implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 60));
 
     /** Pictures go to the documentation on request only: each run's differ in ids and times. */
     private static final Path PICTURES =
@@ -98,9 +98,15 @@ public final class Browser implements AutoCloseable {
         wait.until(ExpectedConditions.elementToBeClickable(field)).sendKeys(text);
     }
 
-    /** Clicks. */
+    /** Clicks, also if a refresh replaces the element meanwhile. */
     public void click(By what) {
-        wait.until(ExpectedConditions.elementToBeClickable(what)).click();
+        wait.until(ignored -> {
+            WebElement element = ExpectedConditions.elementToBeClickable(what).apply(driver);
+            if (element != null) {
+                element.click();
+            }
+            return element;
+        });
     }
 
     /**
@@ -146,9 +152,14 @@ public final class Browser implements AutoCloseable {
 
     /** Shows the page in this width, in pixels, and in light or dark colours. */
     public void look(int width, String scheme) {
+        look(width, 1000, scheme);
+    }
+
+    /** Shows the page in a viewport of this size, in pixels, and in light or dark colours. */
+    public void look(int width, int height, String scheme) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", 1000, "deviceScaleFactor", 1, "mobile", false));
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
@@ -162,17 +173,25 @@ public final class Browser implements AutoCloseable {
         ImageIO.write(part, "png", PICTURES.resolve(name + ".png").toFile());
     }
 
-    /** Saves the whole page at phone and desktop width under {@code target/pictures}, to review its layout. */
+    /**
+     * Saves the whole page at phone and desktop width, light and dark, under {@code target/pictures}, to review its layout.
+     * Only with {@code -Dpictures=true}. Leaves the page wide and light.
+     */
     public void wholePictures(String name) throws IOException {
-        Path folder = Files.createDirectories(Path.of("target", "pictures"));
-        for (int width : List.of(390, 1366)) {
-            look(width, "light");
-            Object picture = driver.executeCdpCommand("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
-                    .get("data");
-            Files.write(
-                    folder.resolve(name + "-" + width + ".png"),
-                    Base64.getDecoder().decode(String.valueOf(picture)));
+        if (Boolean.getBoolean("pictures")) {
+            Path folder = Files.createDirectories(Path.of("target", "pictures"));
+            for (int width : List.of(390, 1366)) {
+                for (String scheme : List.of("dark", "light")) {
+                    look(width, scheme);
+                    Object picture = driver.executeCdpCommand("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
+                            .get("data");
+                    Files.write(
+                            folder.resolve(name + "-" + width + "-" + scheme + ".png"),
+                            Base64.getDecoder().decode(String.valueOf(picture)));
+                }
+            }
         }
+        look(1366, "light");
     }
 
     private static Path documentation() {

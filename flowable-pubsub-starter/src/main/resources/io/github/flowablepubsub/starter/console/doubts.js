@@ -1,0 +1,73 @@
+/** What may be wrong with a running order, although its own messages and jobs do not show it. */
+import { get, query } from "./api.js";
+import { address } from "./filter.js";
+import { keyText } from "./keys.js";
+import { count, el, word } from "./page.js";
+
+const MAX_KEYS = 3;
+
+/**
+ * Loads the messages that may be meant for an order: those under another spelling of its keys, and those without a key.
+ * @param {Timeline} timeline
+ * @returns {Promise<Strays>}
+ */
+export async function loadStrays({ instances, waiting, entries }) {
+  const running = instances.filter(({ ended }) => !ended);
+  if (running.length === 0) {
+    return { misspelt: [], keyless: [] };
+  }
+  const keys = new Set([...waiting, ...running].flatMap(({ correlationKey }) => correlationKey ?? []));
+  const channels = new Set([...waiting, ...entries.filter((entry) => entry.kind === "RECEIVED")].map(({ channel }) => channel));
+  // Any channel may bring the message of a wait that has none, and of an order that has not waited yet.
+  const filters = (channels.has("") || channels.size === 0 ? [undefined] : [...channels]).map((channel) => ({ state: "PARKED", channel, withoutKey: "true" }));
+  const [similar, keyless] = await Promise.all([
+    Promise.all([...keys].slice(0, MAX_KEYS).map((q) => get("/orders/similar" + query({ q })))),
+    Promise.all(filters.map(async (filter) => ({ filter, messages: total(await get("/messages/counts" + query(filter))) }))),
+  ]);
+  /** @type {Message[]} */
+  const found = similar.flatMap(({ messages }) => messages);
+  const misspelt = found.filter(({ tenant }) => !tenant || running.some((instance) => instance.tenant === tenant));
+  return { misspelt, keyless: keyless.filter(({ messages }) => messages > 0) };
+}
+
+/** @param {{counts: Count[]}} response */
+function total({ counts }) {
+  return counts.reduce((sum, { messages }) => sum + messages, 0);
+}
+
+/**
+ * One sentence for each doubt.
+ * @param {Timeline} timeline
+ * @param {Strays} strays
+ * @param {Order} order
+ * @returns {Content[]}
+ */
+export function listDoubts({ instances }, { misspelt, keyless }, order) {
+  const roots = instances.filter((instance) => !instance.ended && !order.callerOf(instance.id) && keyOf(instance));
+  const twins = [...Map.groupBy(roots, (instance) => JSON.stringify([instance.name, instance.tenant, keyOf(instance)])).values()].filter((same) => same.length > 1);
+  return [...twins.map(showTwins), ...misspelt.map(showMisspelt), ...keyless.map(showKeyless)];
+}
+
+/** @param {Instance} instance */
+function keyOf({ businessKey = "", correlationKey = businessKey }) {
+  return correlationKey;
+}
+
+/** @param {Instance[]} same */
+function showTwins(same) {
+  const fact = `${same.length} instances of ${same[0].name} run for the key ${keyText(keyOf(same[0]))}.`;
+  return [el("b", {}, fact), " If that is not intended, cancel all but one in Flowable."];
+}
+
+/** @param {Message} message */
+function showMisspelt({ id, event, state, correlationKey = "" }) {
+  const fact = `A message ${event ? event + " " : ""}is ${word(state).toLowerCase()} under the key ${keyText(correlationKey)}.`;
+  return [el("b", {}, fact), " That may be another spelling of this order's key. ", el("a", { href: "#/" + id }, "Open that message")];
+}
+
+/** @param {Strays["keyless"][number]} keyless */
+function showKeyless({ filter, messages }) {
+  const one = messages === 1;
+  const fact = `${count(messages, "message")}${filter.channel ? ` of channel ${filter.channel}` : ""} ${one ? "is" : "are"} parked without a key.`;
+  return [el("b", {}, fact), one ? " It" : " One of them", " may be meant for this order. ", el("a", { href: address("/messages", filter) }, one ? "Show it" : "Show them")];
+}

@@ -1,0 +1,141 @@
+/** Enter the message that an instance waits for, and that never came. */
+import { change, mainButton, report } from "./actions.js";
+import { get, post, query, session } from "./api.js";
+import { keyText } from "./keys.js";
+import { code, el, errorText, word } from "./page.js";
+import { contentFields, previewFor } from "./preview.js";
+
+/**
+ * The button that opens the dialog, if the user may enter a message and one can match the wait.
+ * @param {Wait} wait
+ */
+export function enterButton(wait) {
+  return session.mayEdit && !wait.nullKey && el("button", { click: () => enterMessage(wait), "aria-label": `Enter the message ${nameOf(wait)}` }, "Enter the message");
+}
+
+/** @param {Wait} wait */
+function nameOf({ event, businessKey, correlationKey = businessKey }) {
+  return correlationKey ? `${event} for ${keyText(correlationKey)}` : event;
+}
+
+/**
+ * @param {Wait} wait
+ * @param {Draft["channel"]} [channel]
+ * @param {Record<string, string>} [values]
+ * @returns {Promise<Draft>}
+ */
+function loadDraft({ instance, subscription }, channel, values = {}) {
+  return post(`/waits/${encodeURIComponent(subscription)}/draft`, { instance, channel: channel?.key, channelTenant: channel?.tenantId, fields: JSON.stringify(values) });
+}
+
+/**
+ * @param {Wait} wait
+ * @param {Draft["channel"]} [channel]
+ */
+async function enterMessage(wait, channel) {
+  try {
+    const draft = await loadDraft(wait, channel);
+    const { correlationKey } = wait;
+    const { messages = [] } = correlationKey === undefined ? {} : await get(query({ correlationKey, event: draft.event, limit: 1 }));
+    // A double click has asked for two drafts.
+    if (!document.querySelector("dialog[open]")) {
+      await confirmEntry(wait, draft, messages[0]);
+    }
+  } catch (error) {
+    report(`Nothing was done: ${errorText(error)}`);
+  }
+}
+
+/**
+ * @param {Wait} wait
+ * @param {Draft} draft
+ * @param {Message} [arrived] an unfinished message with the same event and key
+ */
+function confirmEntry(wait, draft, arrived) {
+  const path = `/channels/${encodeURIComponent(draft.channel.key)}`;
+  const channelTenant = draft.channel.tenantId;
+  const button = mainButton("Enter the message");
+  const preview = previewFor(button, async () => judged(await post(path + "/preview", { channelTenant, ...(await form.read()) }), wait));
+  const form = messageForm(wait, draft, preview.invalidate);
+  const content = [arrived && showArrived(arrived), showChannel(wait, draft), form.content, preview.content, el("p", { class: "notice plain" }, draft.ifRealMessageComes)];
+  const question = { title: `Enter the message ${nameOf(wait)}`, content, button, needsReason: true };
+  return change(question, path + "/enter", { id: draft.id, channelTenant }, entryResult);
+}
+
+/** @param {Message} message */
+function showArrived({ id, state }) {
+  return el("p", { class: "notice" }, `A message with this event and key is already in the inbox, and is ${word(state).toLowerCase()}. `, el("a", { href: "#/" + id }, "Open it"));
+}
+
+/**
+ * @param {Wait} wait
+ * @param {Draft} draft
+ */
+function showChannel(wait, { channel, channels }) {
+  if (channels.length === 1) {
+    return el("p", {}, `It is stored in the channel ${channel.key}, and is not published.`);
+  }
+  // Another channel has another form.
+  const change = () => {
+    select.closest("dialog")?.close();
+    enterMessage(wait, channels[select.selectedIndex]);
+  };
+  const options = channels.map(({ key, tenantId }) => el("option", { selected: key === channel.key && tenantId === channel.tenantId }, key, tenantId && ` of ${tenantId}`));
+  /** @type {HTMLSelectElement} */
+  const select = el("select", { change }, options);
+  return el("label", {}, "Store it in this channel, without publishing it", select);
+}
+
+/**
+ * The event's fields, and the body that is made from them. Once the operator types in the body, the fields are off.
+ * @param {Wait} wait
+ * @param {Draft} draft
+ * @param {() => void} changed
+ */
+function messageForm(wait, draft, changed) {
+  const inputs = draft.fields.map(({ value }) => el("input", { value, autocomplete: "off", spellcheck: "false", input: changed }));
+  const labels = draft.fields.map(({ name, type, key }, index) => el("label", {}, el("span", {}, name, " ", code(key ? `${type}, key` : type)), inputs[index]));
+  const fieldset = el("fieldset", { disabled: draft.problem !== undefined, "aria-label": "Fields" }, labels);
+  const typed = () => {
+    fieldset.disabled = true;
+    changed();
+  };
+  const { body, json, content } = contentFields({ payload: draft.body, attributes: JSON.stringify(draft.attributes) }, typed);
+  const base64 = el("input", { type: "checkbox", name: "payloadIsBase64", value: "true", change: typed });
+  const read = async () => {
+    const made = !fieldset.disabled && (await loadDraft(wait, draft.channel, Object.fromEntries(draft.fields.map(({ name }, index) => [name, inputs[index].value]))));
+    if (made && !fieldset.disabled) {
+      [body.value, json.value] = [made.body, JSON.stringify(made.attributes)];
+    }
+    return { payload: body.value, payloadIsBase64: base64.checked, attributes: json.value };
+  };
+  if (draft.problem) {
+    const why = el("p", {}, `${draft.problem}, so no body can be made from fields. Type the message as its publisher would send it.`);
+    return { read, content: [why, content, el("label", { class: "check" }, base64, "The body is in Base64")] };
+  }
+  // The next preview reports a field that can't be written.
+  const toggle = () => read().catch(() => null);
+  return { read, content: [fieldset, el("details", { toggle }, el("summary", {}, "Body and attributes"), content)] };
+}
+
+/**
+ * Adds to a preview whether the message reaches the wait.
+ * @param {Preview} preview
+ * @param {Wait} wait
+ * @returns {Preview}
+ */
+function judged(preview, wait) {
+  const receivers = preview.events.flatMap((event) => event.receivers);
+  if (preview.problem || receivers.some(({ instance }) => instance === wait.instance)) {
+    return preview;
+  }
+  return receivers.length === 0
+    ? { ...preview, problem: "Check the key. The real message may also have come meanwhile." }
+    : { ...preview, warning: "The instance for which you opened this form is not among the receivers below." };
+}
+
+/** @param {Result} result */
+function entryResult({ id, state }) {
+  const conflict = state === "PARKED" && ", and parked: another message has its deduplication key and different content";
+  return ["The message was entered", conflict, ". ", el("a", { href: "#/" + id }, "Open it")];
+}

@@ -1,0 +1,30 @@
+/** An operator's actions on one message. */
+import { change, mainButton } from "./actions.js";
+import { keyText } from "./keys.js";
+
+const ACTIONS = {
+  retry: ["Retry", "It gets a new time to live.", "retried"],
+  discard: ["Discard", "No process will receive it.", "discarded"],
+  park: ["Park", "It is not delivered and does not expire until you retry it.", "parked"],
+  deliver: ["Deliver", "Only this receiver gets it: ", "delivered"],
+};
+
+/**
+ * Names a message in a dialog: "the message orderPaid for A-7".
+ * @param {Message} message
+ */
+export function messageName({ id, event, correlationKey }) {
+  return ["the message", event, correlationKey === undefined ? `in row ${id}` : `for ${keyText(correlationKey)}`].filter(Boolean).join(" ");
+}
+
+/**
+ * @param {keyof ACTIONS} action
+ * @param {Message} message
+ * @param {string} [receiver]
+ */
+export function act(action, message, receiver) {
+  const { id, state, attempts, nextAttempt } = message;
+  const [name, text, done] = ACTIONS[action];
+  const question = { title: `${name} ${messageName(message)}?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" || action === "park" };
+  return change(question, `/${id}/${action}`, { state, attempts, nextAttempt, receiver }, `The message was ${done}.`);
+}
