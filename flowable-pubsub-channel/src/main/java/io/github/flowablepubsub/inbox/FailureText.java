@@ -35,6 +35,6 @@ public record FailureText(@Nullable String activity, String exception, String me
         // The details have the message of each exception. Only the last may keep semicolons of its own.
         int exceptions = Iterables.size(Splitter.on(CAUSED_BY).split(chain.group(1)));
         List<String> messages = Splitter.on("; ").limit(exceptions).splitToList(error.details());
-        return new FailureText(chain.group(3), chain.group(2), Iterables.getLast(messages));
+        return new FailureText(chain.group(3), chain.group(2), messages.get(messages.size() - 1));
     }
 }
