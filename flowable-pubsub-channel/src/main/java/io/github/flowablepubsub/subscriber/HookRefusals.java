@@ -98,7 +98,7 @@ final class HookRefusals {
     }
 
     synchronized boolean holds(OutstandingMessage message) {
-        return held.stream().anyMatch(other -> other == message);
+        return held.contains(message);
     }
 
     synchronized boolean holdsAny() {
