@@ -33,6 +33,7 @@ public final class Bench {
         programs.put("bulk", BulkBench::run);
         programs.put("outage", OutageBench::run);
         programs.put("broadcast", BroadcastBench::run);
+        programs.put("parcels", ParcelsBench::run);
         programs.put("channels", ChannelsBench::run);
         programs.put("models", ModelCheckBench::run);
         return programs;
