@@ -38,6 +38,9 @@ public final class InstanceLocks implements AutoCloseable {
     /** What the engine had cached before the search. A store hook may have changed those entities. */
     private Set<CachedEntity> cachedBefore = Set.of();
 
+    /** Whether another delivery may have committed in a locked instance since the last search began. */
+    private boolean searchOutdated;
+
     private boolean lockedOnOtherNode;
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
@@ -46,7 +49,7 @@ public final class InstanceLocks implements AutoCloseable {
         this.patient = patient;
     }
 
-    /** Marks the start of the search for receivers. Each new lock discards the entities that were loaded since. */
+    /** Marks the start of the search for receivers. A lock may discard the entities that were loaded since. */
     void beginSearch() {
         Set<CachedEntity> cached = new HashSet<>();
         cachedEntities().forEach(cached::addAll);
@@ -73,7 +76,7 @@ public final class InstanceLocks implements AutoCloseable {
     /**
      * Locks the instances of these receivers.
      *
-     * @return whether one was new. The last delivery in it may have committed after the search, so search again
+     * @return whether to search again, because the last delivery in one of them may have committed after the search
      * @throws InstanceBusyException if another delivery runs in one of them
      */
     boolean cover(List<EventSubscription> chosen) {
@@ -89,7 +92,9 @@ public final class InstanceLocks implements AutoCloseable {
         if (!roots.isEmpty()) {
             lock(roots);
         }
-        return !uncovered.isEmpty();
+        boolean outdated = searchOutdated;
+        searchOutdated = false;
+        return outdated;
     }
 
     private void lock(List<String> instances) {
@@ -106,17 +111,16 @@ public final class InstanceLocks implements AutoCloseable {
             throw e;
         }
         turns.setSlow(instances, false);
-        cachedEntities().forEach(entities -> entities.removeIf(this::mayBeStale));
+        if (searchOutdated) {
+            cachedEntities().forEach(entities -> entities.removeIf(this::mayBeStale));
+        }
     }
 
     private void lockInDatabase(List<String> instances, boolean waits) {
         InstanceLockMapper rows = InboxSession.of(Context.getCommandContext()).instanceLocks();
         try {
-            if (waits) {
-                rows.lock(instances);
-            } else {
-                rows.tryLock(instances);
-            }
+            int newRows = waits ? rows.lock(instances) : rows.tryLock(instances);
+            searchOutdated |= newRows != instances.size(); // an instance without a row has had no delivery
         } catch (RuntimeException e) {
             lockedOnOtherNode = InstanceLockMapper.isLockedElsewhere(e);
             throw lockedOnOtherNode ? new InstanceBusyException(instances.get(0), true) : e;

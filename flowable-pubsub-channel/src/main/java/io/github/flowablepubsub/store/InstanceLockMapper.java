@@ -23,11 +23,15 @@ public interface InstanceLockMapper {
     /** How long {@link #lock} waits for another transaction. */
     Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** Locks the instances, or fails if one stays locked elsewhere. */
-    void lock(@Param("many") List<String> instances);
+    /**
+     * Locks the instances, or fails if one stays locked elsewhere.
+     *
+     * @return the number of the instances if none of them had a lock row; otherwise another number
+     */
+    int lock(@Param("many") List<String> instances);
 
-    /** Locks the instances, or fails as soon as the database allows if one is locked elsewhere. */
-    void tryLock(@Param("many") List<String> instances);
+    /** Does the same as {@link #lock}, but fails as soon as the database allows if one is locked elsewhere. */
+    int tryLock(@Param("many") List<String> instances);
 
     /** Returns whether one of these statements has failed because another transaction has a lock. */
     static boolean isLockedElsewhere(Throwable failure) {

@@ -16,20 +16,21 @@
             insert into <include refid="table"/> select '#instance', '', k.ID_ from setting, unnest(array[#{many}]) k (ID_)
             on conflict (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_) do update set ORDER_KEY_ = excluded.ORDER_KEY_ where false
             returning 1)
-        select set_config('lock_timeout', BEFORE_, true) from setting where (select count(*) from locked) >= 0
+        select ROWS_, set_config('lock_timeout', BEFORE_, true) from setting, (select count(*) ROWS_ from locked) inserted
     </sql>
 
-    <update id="lock" databaseId="postgres" lang="io.github.flowablepubsub.store.ManyValues">
+    <select id="lock" databaseId="postgres" resultType="int" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="upsertWithin"><property name="wait" value="5s"/></include>
-    </update>
+    </select>
 
-    <update id="tryLock" databaseId="postgres" lang="io.github.flowablepubsub.store.ManyValues">
+    <select id="tryLock" databaseId="postgres" resultType="int" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="upsertWithin"><property name="wait" value="100ms"/></include>
-    </update>
+    </select>
 
+    <!-- A row that an upsert changes counts twice. -->
     <update id="lock" databaseId="mysql" timeout="5">
         insert into <include refid="table"/> values <include refid="rows"/>
-        on duplicate key update CHANNEL_TENANT_ID_ = ''
+        on duplicate key update CREATED_AT_ = current_timestamp(6)
     </update>
 
     <!-- The locking read also fails on a row that is not committed yet. The timeout is for one that is inserted just after it. -->
@@ -41,16 +42,17 @@
             where CHANNEL_KEY_ = '#instance' and CHANNEL_TENANT_ID_ = '' and ORDER_KEY_ in
             <foreach collection="many" item="id" open="(" separator="," close=")">#{id}</foreach>
             for update nowait) existing on true
-        on duplicate key update CHANNEL_TENANT_ID_ = ''
+        on duplicate key update CREATED_AT_ = current_timestamp(6)
     </update>
 
     <!-- H2 waits for its LOCK_TIMEOUT. Changing that setting would make it compile all statements of the application anew. -->
     <sql id="merge">
-        merge into <include refid="table"/> key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_) values <include refid="rows"/>
+        select ${many.size()} - count(*) from old table (
+            merge into <include refid="table"/> key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_) values <include refid="rows"/>)
     </sql>
 
-    <update id="lock" databaseId="h2"><include refid="merge"/></update>
+    <select id="lock" databaseId="h2" resultType="int" flushCache="true"><include refid="merge"/></select>
 
-    <update id="tryLock" databaseId="h2"><include refid="merge"/></update>
+    <select id="tryLock" databaseId="h2" resultType="int" flushCache="true"><include refid="merge"/></select>
 
 </mapper>

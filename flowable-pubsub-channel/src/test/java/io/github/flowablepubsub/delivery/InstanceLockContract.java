@@ -1,5 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceLockMapper;
+import java.util.function.ToIntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ConcurrentHashMultiset;
@@ -200,6 +204,24 @@ abstract class InstanceLockContract {
                 "both nodes to try",
                 () -> lab.inbox.rows("MESSAGE_ID_ = '" + message + "' and STATE_ = 'DONE'").size() == 1
                         || (kind == TestDatabase.H2 ? begun.count(message) >= 1 : ended.count(message) >= 3));
+    }
+
+    /** A delivery relies on this to skip its second search. */
+    @Test
+    void theLockTellsWhetherAnInstanceHasHadADelivery() {
+        assertThat(withLocks(locks -> locks.tryLock(List.of("i1")))).isEqualTo(1);
+        assertThat(withLocks(locks -> locks.lock(List.of("i2", "i3")))).isEqualTo(2);
+
+        assertThat(withLocks(locks -> locks.tryLock(List.of("i1")))).isNotEqualTo(1);
+        assertThat(withLocks(locks -> locks.lock(List.of("i3", "i4")))).isNotEqualTo(2);
+    }
+
+    private int withLocks(ToIntFunction<InstanceLockMapper> statement) {
+        return lab.node.engine.getManagementService().executeCommand(command -> {
+            int result = statement.applyAsInt(InboxSession.of(command).instanceLocks());
+            command.getSession(DbSqlSession.class).getSqlSession().commit(true);
+            return result;
+        });
     }
 
     @Test
