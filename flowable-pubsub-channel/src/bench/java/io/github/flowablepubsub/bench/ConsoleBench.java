@@ -111,9 +111,8 @@ final class ConsoleBench {
                 List.of(MessageState.PARKED), Models.CHANNEL, null, null, null, null, null, null, null, null, true);
         measure("order page", () -> {
             inbox.search(instance);
-            sideBySide(
-                    () -> inbox.similarMessages("A-4711").size(),
-                    () -> inbox.count(keyless).size());
+            sideBySide(() -> inbox.similarMessages("A-4711").size(), () -> inbox.count(keyless)
+                    .size());
             inbox.diagram(instance);
             return inbox.progress(instance).isPresent() ? 1 : 0;
         });

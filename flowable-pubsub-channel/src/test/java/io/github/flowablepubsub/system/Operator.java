@@ -98,8 +98,8 @@ final class Operator {
     void enter(ChannelSpec spec, Message message) {
         Content content = message.content();
         ChannelFacts channel = journal.channel(spec);
-        Supplier<RepairResult> click = () ->
-                inbox.enter(spec.id(), message.name(), content.bytes(), message.attributes(content), ACTOR, WHY);
+        Supplier<RepairResult> click =
+                () -> inbox.enter(spec.id(), message.name(), content.bytes(), message.attributes(content), ACTOR, WHY);
         Instant before = Instant.now();
         RepairResult result = click.get();
         journal.note(result.getClass().getSimpleName());

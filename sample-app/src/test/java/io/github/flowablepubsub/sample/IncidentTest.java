@@ -108,7 +108,8 @@ class IncidentTest extends ConsoleFixture {
                 .createDeployment()
                 .addString(
                         "damageAssessed.event",
-                        "{\"key\": \"damageAssessed\", \"payload\": [" + key + ", {\"name\": \"amount\", \"type\": \"double\"}]}")
+                        "{\"key\": \"damageAssessed\", \"payload\": [" + key
+                                + ", {\"name\": \"amount\", \"type\": \"double\"}]}")
                 .addString("claimWithdrawn.event", "{\"key\": \"claimWithdrawn\", \"payload\": [" + key + "]}")
                 .addString(
                         "claims.channel",
@@ -123,19 +124,25 @@ class IncidentTest extends ConsoleFixture {
     }
 
     private String startClaim(String claim) {
-        return runtime.startProcessInstanceByKey("claim", Map.of("claim", claim)).getId();
+        return runtime.startProcessInstanceByKey("claim", Map.of("claim", claim))
+                .getId();
     }
 
     private String review(String instance) {
         TaskService tasks = app.getBean(TaskService.class);
-        tasks.complete(tasks.createTaskQuery().processInstanceId(instance).singleResult().getId());
+        tasks.complete(tasks.createTaskQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId());
         return instance;
     }
 
     private String overdueClaim(String claim) {
         String instance = review(startClaim(claim));
         app.getBean(JdbcTemplate.class)
-                .update("update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(hour, -26, CREATED_) where PROC_INST_ID_ = ?", instance);
+                .update(
+                        "update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(hour, -26, CREATED_) where PROC_INST_ID_ = ?",
+                        instance);
         return instance;
     }
 
@@ -145,9 +152,11 @@ class IncidentTest extends ConsoleFixture {
 
     private InboxMessage publish(String body, Predicate<InboxMessage> condition) {
         String id = server.publish("claims", body);
-        InboxFilter filter = new InboxFilter(List.of(MessageState.values()), "claims", null, null, null, null, id, null, null);
+        InboxFilter filter =
+                new InboxFilter(List.of(MessageState.values()), "claims", null, null, null, null, id, null, null);
         return soon().pollInterval(Duration.ofMillis(20))
-                .until(() -> inbox.find(filter, 0, 1).messages(), found -> found.stream().anyMatch(condition))
+                .until(() -> inbox.find(filter, 0, 1).messages(), found -> found.stream()
+                        .anyMatch(condition))
                 .get(0);
     }
 
@@ -281,7 +290,9 @@ class IncidentTest extends ConsoleFixture {
                 .getId());
         runtime.setVariable(instance, "claim", "CLM-6001");
 
-        open("/" + assess("CLM-6001", MessageState.WAITING).id(), "Waiting with a null key.*has the value CLM-6001 now");
+        open(
+                "/" + assess("CLM-6001", MessageState.WAITING).id(),
+                "Waiting with a null key.*has the value CLM-6001 now");
         runtime.deleteProcessInstance(instance, "withdrawn");
     }
 
@@ -312,7 +323,9 @@ class IncidentTest extends ConsoleFixture {
         browser.textWith("The message was entered.*erika entered the message: The assessor confirmed it by phone");
         browser.textWith("damageAssessed triggered Motor claim");
         assertThat(runtime.getVariable(instance, "amount")).isEqualTo(1200.5);
-        assertThat(inbox.audit(Long.MAX_VALUE, 10)).filteredOn(entry -> entry.action().equals("ENTER")).hasSize(1);
+        assertThat(inbox.audit(Long.MAX_VALUE, 10))
+                .filteredOn(entry -> entry.action().equals("ENTER"))
+                .hasSize(1);
 
         open("/" + assess("CLM-7001", MessageState.WAITING).id(), "erika entered a message with this event and key");
         browser.wholePictures("message-real");
@@ -337,7 +350,9 @@ class IncidentTest extends ConsoleFixture {
         assess("CLM-3001", MessageState.PARKED);
         overdueClaim("CLM-8301");
         overdueClaim("CLM-8302");
-        runtime.suspendProcessInstanceById(runtime.startProcessInstanceByKey("claim", "CLM-8401", Map.of("claim", "CLM-8401")).getId());
+        runtime.suspendProcessInstanceById(
+                runtime.startProcessInstanceByKey("claim", "CLM-8401", Map.of("claim", "CLM-8401"))
+                        .getId());
         soon().until(() -> inbox.failedJobs(1).counts().deadLettered() == customers.size());
 
         // A browser's own bars take about 130 of the screen's 768 pixels.
@@ -353,7 +368,9 @@ class IncidentTest extends ConsoleFixture {
                         row -> assertThat(row).contains("6 Failed job", "ConnectException", "Notify the customer"),
                         row -> assertThat(row).startsWith("1 Parked").endsWith("Retry all Discard all"),
                         row -> assertThat(row).startsWith("1 Parked"),
-                        row -> assertThat(row).contains("6 Failing", "No account for ann", "reserve").endsWith("Retry all"),
+                        row -> assertThat(row)
+                                .contains("6 Failing", "No account for ann", "reserve")
+                                .endsWith("Retry all"),
                         row -> assertThat(row).contains("2 Overdue", "Await assessment"),
                         row -> assertThat(row).contains("1 Suspended", "Motor claim"));
         browser.wholePictures("incident");
@@ -374,7 +391,8 @@ class IncidentTest extends ConsoleFixture {
     @Order(9)
     void eachCountLeadsToItsList_andMessagesAreFilteredByAge() throws IOException {
         app.getBean(JdbcTemplate.class)
-                .update("update FLW_PUBSUB_INBOX set RECEIVED_AT_ = dateadd(day, -2, RECEIVED_AT_) where REASON_ = 'AMBIGUOUS'");
+                .update(
+                        "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = dateadd(day, -2, RECEIVED_AT_) where REASON_ = 'AMBIGUOUS'");
         Map<String, String> lists = Map.of(
                 "Failed jobs", "6 failed jobs.*Notify the customer",
                 "Unsent", "0 unsent events",

@@ -328,7 +328,8 @@ class OperatorTasksTest extends ConsoleFixture {
         assertThat(browser.run("return location.hash"))
                 .isEqualTo("#/messages?state=PARKED&reason=NO_MATCH&event=orderCancelled&olderThan=1d");
         press("Discard all 4");
-        sees("Discard 4 parked messages with reason “No instance waits”, with event orderCancelled, older than 1 day\\?");
+        sees(
+                "Discard 4 parked messages with reason “No instance waits”, with event orderCancelled, older than 1 day\\?");
         isAccessible("bulk");
 
         // While the dialog is open, an older and a newer message come to match the filter.

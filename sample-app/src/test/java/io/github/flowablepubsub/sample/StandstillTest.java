@@ -187,8 +187,9 @@ class StandstillTest extends ConsoleFixture {
 
     private String verdict() throws IOException {
         open("", "Inbound channels");
-        return String.valueOf(browser.run("return [...document.querySelectorAll('.counts .needed, .incident .diagnosis')]"
-                + ".map(each => each.textContent).join(', ')"));
+        return String.valueOf(
+                browser.run("return [...document.querySelectorAll('.counts .needed, .incident .diagnosis')]"
+                        + ".map(each => each.textContent).join(', ')"));
     }
 
     private void pressAndConfirm(String selector, String result) throws IOException {

@@ -183,7 +183,8 @@ public final class Browser implements AutoCloseable {
             for (int width : List.of(390, 1366)) {
                 for (String scheme : List.of("dark", "light")) {
                     look(width, scheme);
-                    Object picture = driver.executeCdpCommand("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
+                    Object picture = driver.executeCdpCommand(
+                                    "Page.captureScreenshot", Map.of("captureBeyondViewport", true))
                             .get("data");
                     Files.write(
                             folder.resolve(name + "-" + width + "-" + scheme + ".png"),
