@@ -1,14 +1,13 @@
 package io.github.flowablepubsub.bench;
 
-import io.github.flowablepubsub.correlation.PendingMessage;
-import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.correlation.PendingMessage;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
-import io.github.flowablepubsub.pipeline.ParsedMessage;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.function.BooleanSupplier;
 
@@ -30,7 +29,8 @@ final class Nothing extends Correlator {
     }
 
     @Override
-    public Outcome correlate(PendingMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(
+            PendingMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         beforeDelivery.run();
         return new Outcome.Delivered(Triggered.NONE);
     }

@@ -108,7 +108,9 @@ final class ParcelsBench {
     }
 
     private static double cpuMillis(Db db, Node node, Delivery delivery, String order, int parcels) throws Exception {
-        node.engine.getRuntimeService().startProcessInstanceByKey("parcels", Map.of("order", order, "parcels", parcels));
+        node.engine
+                .getRuntimeService()
+                .startProcessInstanceByKey("parcels", Map.of("order", order, "parcels", parcels));
         db.sql("analyze");
         Meter meter = new Meter(db.postmaster());
         delivery.complete(

@@ -47,7 +47,8 @@ public final class AvailableListeners implements PlanItemInstanceLifecycleListen
 
     @Override
     public void stateChanged(DelegatePlanItemInstance listener, String oldState, String newState) {
-        engine.getEventSubscriptionServiceConfiguration()
+        engine
+                .getEventSubscriptionServiceConfiguration()
                 .getEventSubscriptionService()
                 .findEventSubscriptionsBySubScopeId(listener.getId())
                 .stream()

@@ -38,11 +38,13 @@ final class Callers {
         if (execution == null) {
             return null;
         }
-        String rootId = Objects.requireNonNullElse(execution.getRootProcessInstanceId(), execution.getProcessInstanceId());
+        String rootId =
+                Objects.requireNonNullElse(execution.getRootProcessInstanceId(), execution.getProcessInstanceId());
         ExecutionEntity root = receivers.findExecution(rootId);
         return root == null
                 ? rootId
-                : Objects.requireNonNullElse(ofCallback(new Callback(root.getCallbackType(), root.getCallbackId())), rootId);
+                : Objects.requireNonNullElse(
+                        ofCallback(new Callback(root.getCallbackType(), root.getCallbackId())), rootId);
     }
 
     /** Returns null if nothing waits for the instance. */
@@ -53,7 +55,8 @@ final class Callers {
             return ofExecution(receivers.findExecution(id));
         }
         boolean byCase = CASE_CALLS_CASE.equals(type) || CASE_CALLS_PROCESS.equals(type);
-        String caller = id != null && byCase && receivers.hasCases() ? receivers.cases().caseInstanceOf(id) : null;
+        String caller =
+                id != null && byCase && receivers.hasCases() ? receivers.cases().caseInstanceOf(id) : null;
         return caller == null ? null : ofCase(caller);
     }
 }

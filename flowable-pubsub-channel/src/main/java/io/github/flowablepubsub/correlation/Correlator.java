@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.correlation;
 
-import java.util.function.Function;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
@@ -26,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
@@ -74,7 +74,8 @@ public class Correlator {
     }
 
     /** Prepares a message for the methods that search for its receivers. Reads nothing yet. */
-    public PendingMessage parseOnce(RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince) {
+    public PendingMessage parseOnce(
+            RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince) {
         return new PendingMessage(reader.parseOnce(channel, message), waitingSince);
     }
 
@@ -102,7 +103,8 @@ public class Correlator {
      * @throws InstanceBusyException if another delivery runs in one of the instances
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Outcome correlate(PendingMessage pending, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(
+            PendingMessage pending, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         RegisteredChannel channel = pending.parsed().channel();
         Incoming message = pending.parsed().incoming();
         return traced(channel, message, () -> {
@@ -115,7 +117,8 @@ public class Correlator {
                 beforeDelivery.run();
                 ReadResult withBody = reader.readWithBody(channel, message);
                 locks.beginSearch();
-                found = underLocks(locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
+                found = underLocks(
+                        locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
             return found.rejection() == null ? deliver(found, beforeDelivery) : found.rejection();
         });
@@ -189,9 +192,17 @@ public class Correlator {
         return find(message.parsed().channel(), message.parsed().result(), message.waitingSince(), locks);
     }
 
-    private Found find(RegisteredChannel channel, ReadResult reading, @Nullable OffsetDateTime waitingSince, @Nullable InstanceLocks locks) {
+    private Found find(
+            RegisteredChannel channel,
+            ReadResult reading,
+            @Nullable OffsetDateTime waitingSince,
+            @Nullable InstanceLocks locks) {
         if (reading instanceof ReadResult.Events events) {
-            Found found = find(events.events(), channel.config(), waitingSince, events.events().size() == 1 ? locks : null);
+            Found found = find(
+                    events.events(),
+                    channel.config(),
+                    waitingSince,
+                    events.events().size() == 1 ? locks : null);
             Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
@@ -203,7 +214,11 @@ public class Correlator {
         return new Found(Outcome.undelivered(Reason.FILTERED, ""));
     }
 
-    private Found find(List<EventInstance> events, ChannelConfig channel, @Nullable OffsetDateTime waitingSince, @Nullable InstanceLocks locks) {
+    private Found find(
+            List<EventInstance> events,
+            ChannelConfig channel,
+            @Nullable OffsetDateTime waitingSince,
+            @Nullable InstanceLocks locks) {
         List<Delivery> deliveries = new ArrayList<>();
         List<Route> unclaimed = new ArrayList<>();
         for (EventInstance event : events) {

@@ -1,11 +1,10 @@
 package io.github.flowablepubsub.correlation;
 
-import org.jspecify.annotations.Nullable;
-import java.time.OffsetDateTime;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.support.Texts;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The matching subscriptions that get a message under the channel's cardinality.
@@ -58,7 +58,8 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
     /**
      * Returns the chosen receivers, without the suspended ones if the channel broadcasts without a buffer and another one is active. Such a channel promises a message only to those that listen when it arrives.
      */
-    List<EventSubscription> withoutSkipped(ChannelPolicy policy, @Nullable OffsetDateTime waitingSince, Predicate<EventSubscription> suspended) {
+    List<EventSubscription> withoutSkipped(
+            ChannelPolicy policy, @Nullable OffsetDateTime waitingSince, Predicate<EventSubscription> suspended) {
         if (chosen.size() < 2 || policy.cardinality() != Cardinality.ALL || buffers(policy)) {
             return chosen;
         }

@@ -1,7 +1,5 @@
 package io.github.flowablepubsub.correlation;
 
-import org.flowable.engine.impl.util.CommandContextUtil;
-import org.flowable.eventsubscription.api.EventSubscription;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -17,6 +15,8 @@ import org.flowable.common.engine.api.delegate.event.FlowableEventType;
 import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventsubscription.api.EventSubscription;
 import org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntity;
 import org.flowable.eventsubscription.service.impl.persistence.entity.MessageEventSubscriptionEntity;
 import org.flowable.job.api.Job;
@@ -131,7 +131,8 @@ public final class SubscriptionListener extends AbstractFlowableEventListener {
         if (entity instanceof Job job
                 && AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType())
                 && job.getExecutionId() != null
-                && Receivers.awaitsReply(CommandContextUtil.getExecutionEntityManager().findById(job.getExecutionId()))) {
+                && Receivers.awaitsReply(
+                        CommandContextUtil.getExecutionEntityManager().findById(job.getExecutionId()))) {
             notifyAfterCommit(
                     new Change(Kind.EXECUTION, job.getExecutionId())); // a reply may have waited for the request
         }

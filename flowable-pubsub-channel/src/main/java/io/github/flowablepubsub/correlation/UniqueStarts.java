@@ -140,7 +140,8 @@ final class UniqueStarts {
     }
 
     /** Returns the definition id of the running instance of a unique start; null if none is running. */
-    private @Nullable String runningDefinition(EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
+    private @Nullable String runningDefinition(
+            EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
         String running = runningWithReference(start, event, unique, page);
         Collection<EventPayloadInstance> present = MessageKeys.present(event);
         if (running != null || present.size() == unique.getParameterInstances().size()) {
@@ -150,7 +151,8 @@ final class UniqueStarts {
         return runningWithReference(start, event, receivers.keyOf(present), page);
     }
 
-    private @Nullable String runningWithReference(EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
+    private @Nullable String runningWithReference(
+            EventSubscription start, EventInstance event, CorrelationKey unique, int page) {
         if (Receivers.isCase(start)) {
             return receivers.cases().runningDefinition(start, event, unique, page);
         }
@@ -174,8 +176,9 @@ final class UniqueStarts {
      * that instance.
      */
     boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
-        String running =
-                isUnique(subscription) ? runningDefinition(subscription, event, receivers.wholeKey(event), BEFORE_LOCK) : null;
+        String running = isUnique(subscription)
+                ? runningDefinition(subscription, event, receivers.wholeKey(event), BEFORE_LOCK)
+                : null;
         return running != null && mayReceive(subscription, running, event);
     }
 

@@ -1,17 +1,16 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.correlation.PendingMessage;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.correlation.PendingMessage;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.pipeline.ParsedMessage;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
@@ -86,7 +85,8 @@ final class ClaimedMessage {
     Optional<Outcome> outcomeWithoutSearch(InboxSession session) {
         if (row.expired()
                 && new Expiry(session, row, channel)
-                        .hasExpiredWaiting(time -> correlator.hadReceiverAt(parse(session).parsed(), time))) {
+                        .hasExpiredWaiting(
+                                time -> correlator.hadReceiverAt(parse(session).parsed(), time))) {
             String event = String.valueOf(row.eventKey());
             return Optional.of(
                     row.reason() == Reason.NO_EVENT_DEFINITION

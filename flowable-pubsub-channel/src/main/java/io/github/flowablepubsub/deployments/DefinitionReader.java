@@ -182,7 +182,12 @@ final class DefinitionReader {
                 .toList();
         List<Model> models = listing.models().stream().map(this::model).toList();
         return new Deployed(
-                models, events, channels, this::fallbackTenant, receivedElsewhere(channels, models, listing), this::dropped);
+                models,
+                events,
+                channels,
+                this::fallbackTenant,
+                receivedElsewhere(channels, models, listing),
+                this::dropped);
     }
 
     /** Returns the processes and cases that the latest version of their file no longer has. */
@@ -193,8 +198,8 @@ final class DefinitionReader {
                 .map(found -> new ModelVersion(
                         process(found).origin(), found.getVersion(), found.getResourceName(), found.getDeploymentId()))
                 .toList();
-        Set<Origin> processes =
-                ModelVersion.dropped(versions, repository.createDeploymentQuery().list());
+        Set<Origin> processes = ModelVersion.dropped(
+                versions, repository.createDeploymentQuery().list());
         Object cmmn = cmmnEngine();
         return cmmn == null ? processes : Sets.union(processes, CaseDefinitions.dropped(cmmn));
     }

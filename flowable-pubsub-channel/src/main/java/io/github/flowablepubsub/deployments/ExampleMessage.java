@@ -29,7 +29,8 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         Map<String, String> attributes = new LinkedHashMap<>();
         Map<Location, Object> body = new LinkedHashMap<>();
 
-        Mapping mapping = channel.mapping() == null ? Mapping.NONE : channel.mapping().of(key);
+        Mapping mapping =
+                channel.mapping() == null ? Mapping.NONE : channel.mapping().of(key);
         for (EventPayload field : event.model().getPayload()) {
             if (field.isFullPayload() || channel.isMetadata(field.getName())) {
                 continue;

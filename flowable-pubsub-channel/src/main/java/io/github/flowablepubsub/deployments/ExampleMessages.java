@@ -30,8 +30,8 @@ public final class ExampleMessages {
         return deployed.channels(Inbound.class)
                 .filter(channel -> channel.config().subscriptions().stream()
                         .anyMatch(name -> name.equals(subscription) || name.endsWith("/" + subscription)))
-                .flatMap(channel ->
-                        deployed.expectedEvents(channel).stream().map(event -> ExampleMessage.of(channel.config(), event)))
+                .flatMap(channel -> deployed.expectedEvents(channel).stream()
+                        .map(event -> ExampleMessage.of(channel.config(), event)))
                 .distinct()
                 .toList();
     }

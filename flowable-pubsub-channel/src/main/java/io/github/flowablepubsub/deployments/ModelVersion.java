@@ -25,7 +25,9 @@ record ModelVersion(Origin origin, int version, String resource, String deployme
     static Set<Origin> dropped(List<ModelVersion> versions, List<? extends EngineDeployment> deployments) {
         Map<String, Instant> times = deployments.stream()
                 .filter(deployment -> deployment.getDeploymentTime() != null)
-                .collect(Collectors.toMap(EngineDeployment::getId, deployment -> deployment.getDeploymentTime().toInstant()));
+                .collect(Collectors.toMap(
+                        EngineDeployment::getId,
+                        deployment -> deployment.getDeploymentTime().toInstant()));
         Map<String, List<ModelVersion>> byFileName =
                 versions.stream().collect(Collectors.groupingBy(one -> one.origin.file()));
         return latest(versions).stream()
@@ -45,14 +47,17 @@ record ModelVersion(Origin origin, int version, String resource, String deployme
     }
 
     private boolean isDeployedAfter(ModelVersion other, Map<String, Instant> times) {
-        return times.getOrDefault(deploymentId, Instant.MIN).isAfter(times.getOrDefault(other.deploymentId, Instant.MAX));
+        return times.getOrDefault(deploymentId, Instant.MIN)
+                .isAfter(times.getOrDefault(other.deploymentId, Instant.MAX));
     }
 
     /** Compares only the innermost directories, because Spring's absolute paths change when the application moves. */
     private boolean isOfSameFile(ModelVersion other) {
         return origin.tenantId().equals(other.origin.tenantId())
                 && origin.file().equals(other.origin.file())
-                && (directory().isEmpty() || other.directory().isEmpty() || directory().equals(other.directory()));
+                && (directory().isEmpty()
+                        || other.directory().isEmpty()
+                        || directory().equals(other.directory()));
     }
 
     private String directory() {

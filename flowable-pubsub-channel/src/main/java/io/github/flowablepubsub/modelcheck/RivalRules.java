@@ -171,8 +171,9 @@ record RivalRules(Deployed deployed) {
                 .problem(
                         Code.OBSOLETE_START,
                         start.receiver().id(),
-                        "The latest version of the file no longer has " + model.name() + ", but it still starts on event "
-                                + event + ", as " + other.model().name() + " does.",
+                        "The latest version of the file no longer has " + model.name()
+                                + ", but it still starts on event " + event + ", as "
+                                + other.model().name() + " does.",
                         channel.config().policy(event).cardinality() == Cardinality.ONE
                                 ? "A message for both is parked as AMBIGUOUS."
                                 : "One message starts both.",
@@ -187,7 +188,8 @@ record RivalRules(Deployed deployed) {
                 && !other.model().name().equals(start.model().name())
                 && !start.receiver().readsVariables()
                 && !other.receiver().readsVariables()
-                && Maps.difference(start.receiver().correlation(), other.receiver().correlation())
+                && Maps.difference(
+                                start.receiver().correlation(), other.receiver().correlation())
                         .entriesDiffering()
                         .isEmpty();
     }

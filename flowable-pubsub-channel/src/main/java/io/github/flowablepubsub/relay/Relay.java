@@ -1,12 +1,12 @@
 package io.github.flowablepubsub.relay;
 
-import io.github.flowablepubsub.delivery.InstanceWaits;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.delivery.DeliveryContext;
 import io.github.flowablepubsub.delivery.InboxDelivery;
+import io.github.flowablepubsub.delivery.InstanceWaits;
 import io.github.flowablepubsub.delivery.MemoryWaits;
 import io.github.flowablepubsub.delivery.Rekeying;
 import io.github.flowablepubsub.inbox.ChannelId;

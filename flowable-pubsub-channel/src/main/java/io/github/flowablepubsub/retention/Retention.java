@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.retention;
 
-import io.github.flowablepubsub.store.InstanceLockMapper;
 import com.google.common.base.Ticker;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
@@ -15,6 +14,7 @@ import io.github.flowablepubsub.store.CleanupMapper.LockRow;
 import io.github.flowablepubsub.store.HookCalls;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.InstanceLockMapper;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;

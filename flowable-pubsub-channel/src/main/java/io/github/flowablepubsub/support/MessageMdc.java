@@ -15,7 +15,11 @@ public final class MessageMdc implements AutoCloseable {
 
     /** Runs the work with a message in the MDC. */
     public static <T> T with(
-            String channel, @Nullable String messageId, @Nullable String event, @Nullable String key, Supplier<T> work) {
+            String channel,
+            @Nullable String messageId,
+            @Nullable String event,
+            @Nullable String key,
+            Supplier<T> work) {
         try (MessageMdc mdc = new MessageMdc()) {
             mdc.set(channel, messageId, event, key);
             return work.get();

@@ -68,7 +68,7 @@ class CasesTest {
                 .takeWhile(line -> line.startsWith("|"))
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee |"))
                 .toList();
-        assertThat(guarantees).hasSize(10);
+        assertThat(guarantees).hasSize(11);
         Set<String> used = tagsInUse();
         String tags = Files.readString(Path.of("..", "CONTRIBUTING.md"));
         for (String guarantee : guarantees) {

@@ -117,7 +117,11 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', pom.xml", "src/main/resources/processes/, order.bpmn20.xml", "src/main/java/com/example/orders/, Application.java"})
+    @CsvSource({
+        "'', pom.xml",
+        "src/main/resources/processes/, order.bpmn20.xml",
+        "src/main/java/com/example/orders/, Application.java"
+    })
     void theReadmeShowsPartsOfTheQuickStartsOtherFiles(String folder, String name) throws IOException {
         assertThat(squeezed(page("quick-start/" + folder + name)))
                 .contains(squeezed(snippet("README.md", "file: " + name)));

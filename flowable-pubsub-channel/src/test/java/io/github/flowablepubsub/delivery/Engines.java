@@ -88,7 +88,11 @@ final class Engines {
         }
 
         static void deployAndStart(String xml, String order, ProcessEngine engine) {
-            of(engine).getCmmnRepositoryService().createDeployment().addString("c.cmmn", xml).deploy();
+            of(engine)
+                    .getCmmnRepositoryService()
+                    .createDeployment()
+                    .addString("c.cmmn", xml)
+                    .deploy();
             of(engine)
                     .getCmmnRuntimeService()
                     .createCaseInstanceBuilder()

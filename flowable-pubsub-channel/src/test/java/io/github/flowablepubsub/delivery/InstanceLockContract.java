@@ -1,9 +1,5 @@
 package io.github.flowablepubsub.delivery;
 
-import org.flowable.common.engine.impl.db.DbSqlSession;
-import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InstanceLockMapper;
-import java.util.function.ToIntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ConcurrentHashMultiset;
@@ -17,6 +13,8 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceLockMapper;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.junit.jupiter.api.AfterAll;
@@ -150,7 +150,8 @@ abstract class InstanceLockContract {
                 + "<loopCardinality>${parcels}</loopCardinality></multiInstanceLoopCharacteristics>"
                 + "<startEvent id=\"packed\"/>"
                 + Bpmn.catching("wait", "a").replace("${auftragId}", "${auftragId}-${loopCounter}")
-                + step("record") + Models.userTask("check") + Bpmn.path("packed", "wait", "record", "check") + "</subProcess>";
+                + step("record") + Models.userTask("check") + Bpmn.path("packed", "wait", "record", "check")
+                + "</subProcess>";
     }
 
     @BeforeEach
@@ -202,7 +203,10 @@ abstract class InstanceLockContract {
     private void awaitSteppingAside(String message) {
         Lab.eventually(
                 "both nodes to try",
-                () -> lab.inbox.rows("MESSAGE_ID_ = '" + message + "' and STATE_ = 'DONE'").size() == 1
+                () -> lab.inbox
+                                        .rows("MESSAGE_ID_ = '" + message + "' and STATE_ = 'DONE'")
+                                        .size()
+                                == 1
                         || (kind == TestDatabase.H2 ? begun.count(message) >= 1 : ended.count(message) >= 3));
     }
 
@@ -332,7 +336,9 @@ abstract class InstanceLockContract {
         // Each order always has further messages, until the broadcasts are through.
         Lab.eventually("the broadcasts", () -> {
             for (String order : orders) {
-                for (long open = lab.inbox.rows("CORRELATION_KEY_ = '" + order + "' and STATE_ = 'OPEN'").size()
+                for (int open = lab.inbox
+                                        .rows("CORRELATION_KEY_ = '" + order + "' and STATE_ = 'OPEN'")
+                                        .size()
                                 + lab.server.stats("one-sub").backlog() / orders.size();
                         open < 5;
                         open++) {

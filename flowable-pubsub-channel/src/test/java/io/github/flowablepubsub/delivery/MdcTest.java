@@ -91,11 +91,14 @@ class MdcTest {
         long row = lab.inbox.messageInState(id, "PARKED").id();
         PubSubInboxService inbox = lab.node.pubsub.inbox();
 
-        try (MDC.MDCCloseable own = MDC.putCloseable("pubsub.key", "the caller's")) {
+        MDC.put("pubsub.key", "the caller's");
+        try {
             inbox.deliver(inbox.get(row).orElseThrow().seen(), instance, "erika");
 
             assertThat(seen.get("step")).isEqualTo(mdc("by-hand", id, "4711"));
             assertThat(MDC.getCopyOfContextMap()).isEqualTo(Map.of("pubsub.key", "the caller's"));
+        } finally {
+            MDC.remove("pubsub.key");
         }
     }
 }

@@ -1,31 +1,30 @@
 package io.github.flowablepubsub.delivery;
 
-import net.jqwik.api.lifecycle.AfterProperty;
-import java.util.function.Supplier;
-import java.util.Set;
-import java.util.Random;
-import java.util.HashSet;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.ArrayList;
-import io.github.flowablepubsub.testdb.OnMySql;
-import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.correlation.CaseTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.testdb.OnMySql;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -36,6 +35,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
+import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.awaitility.core.ConditionFactory;
 import org.flowable.engine.delegate.JavaDelegate;
@@ -69,7 +69,9 @@ class OrderingPropertyTest {
         reference = new SequentialReference(EVENTS, traceTo(expected));
         String kind = System.getProperty("ordering.database", "H2");
         lab = Lab.start(
-                kind.equals("MYSQL") ? OnMySql.create() : TestDatabase.valueOf(kind).create(),
+                kind.equals("MYSQL")
+                        ? OnMySql.create()
+                        : TestDatabase.valueOf(kind).create(),
                 Map.of("trace", traceTo(actual)),
                 settings -> settings.setTracing(new AttemptOrder()),
                 Engines::configure);
@@ -161,12 +163,18 @@ class OrderingPropertyTest {
     @Provide
     Arbitrary<ParallelModel> parallelModels() {
         Arbitrary<ParallelModel> processes = Combinators.combine(
-                        models().filter(model -> model.blocks().size() <= 2).list().ofMinSize(2).ofMaxSize(3),
+                        models().filter(model -> model.blocks().size() <= 2)
+                                .list()
+                                .ofMinSize(2)
+                                .ofMaxSize(3),
                         Arbitraries.of(0, 0, 2, 3),
                         Arbitraries.of("", "parallelGateway", "inclusiveGateway"))
-                .as(ParallelModel.Process::new);
+                .as(ParallelModel.Fork::new);
         Arbitrary<ParallelModel> cases = Combinators.combine(
-                        Arbitraries.of(ParallelModel.Wait.class).list().ofMinSize(2).ofMaxSize(4),
+                        Arbitraries.of(ParallelModel.Wait.class)
+                                .list()
+                                .ofMinSize(2)
+                                .ofMaxSize(4),
                         Arbitraries.of(ParallelModel.Sentry.class))
                 .as(ParallelModel.Case::new);
         return CaseTest.isThere() ? Arbitraries.oneOf(processes, cases) : processes;
@@ -200,27 +208,35 @@ class OrderingPropertyTest {
             Engines.deployAndStart(model, order, lab.node.engine);
         }
         for (int i = 0; i < messages.size(); i++) {
-            lab.publish("orders", Bpmn.body(messages.get(i).event(), order + messages.get(i).keySuffix(), "m" + i));
+            lab.publish(
+                    "orders",
+                    Bpmn.body(messages.get(i).event(), order + messages.get(i).keySuffix(), "m" + i));
         }
         if (early) {
-            soon().until(() -> lab.inbox.rows(ofOrder + " and STATE_ = 'WAITING'").size() == messages.size());
+            soon().until(() ->
+                    lab.inbox.rows(ofOrder + " and STATE_ = 'WAITING'").size() == messages.size());
             Engines.deployAndStart(model, order, lab.node.engine);
         }
 
         Set<Long> replayed = new HashSet<>();
         soon().untilAsserted(() -> {
             List<InboxTable.Row> rows = lab.inbox.rows(ofOrder);
-            assertThat(rows).hasSameSizeAs(messages).noneMatch(row -> row.state().equals("OPEN"));
+            assertThat(rows).hasSameSizeAs(messages).noneMatch(row -> row.state()
+                    .equals("OPEN"));
             rows.stream()
                     .filter(row -> row.state().equals("DONE") && replayed.add(row.id()))
                     .sorted(Comparator.comparingInt(row -> attempts.lastIndexOf(row.messageId())))
                     .forEach(OrderingPropertyTest::replay);
             List<String> expectedState = Engines.state(reference.database);
-            rows.stream().filter(row -> row.state().equals("WAITING")).forEach(row -> assertThat(reference.takes(row.eventKey(), row.correlationKey()))
+            rows.stream().filter(row -> row.state().equals("WAITING")).forEach(row -> assertThat(
+                            reference.takes(row.eventKey(), row.correlationKey()))
                     .as("%s has a receiver in %s", row, model)
                     .isFalse());
-            assertThat(Engines.state(lab.database)).as("%s with %s", model, settings).isEqualTo(expectedState);
-            assertThat(rows).filteredOn(row -> row.state().equals("PARKED")).allMatch(row -> "AMBIGUOUS".equals(row.reason()));
+            assertThat(Engines.state(lab.database))
+                    .as("%s with %s", model, settings)
+                    .isEqualTo(expectedState);
+            assertThat(rows).filteredOn(row -> row.state().equals("PARKED")).allMatch(row -> "AMBIGUOUS"
+                    .equals(row.reason()));
         });
     }
 

@@ -22,7 +22,7 @@ sealed interface ParallelModel {
      * @param parcels the number of instances of a further, multi-instance branch
      * @param join the gateway that joins the branches; empty for none
      */
-    record Process(List<GeneratedModel> branches, int parcels, String join) implements ParallelModel {
+    record Fork(List<GeneratedModel> branches, int parcels, String join) implements ParallelModel {
 
         @Override
         public String xml(String key) {
@@ -130,7 +130,8 @@ sealed interface ParallelModel {
                         """
                         .formatted(i, key, i);
             }
-            String own = "<flowable:eventOutParameter source=\"text\" target=\"v%d\"/></extensionElements>".formatted(i);
+            String own =
+                    "<flowable:eventOutParameter source=\"text\" target=\"v%d\"/></extensionElements>".formatted(i);
             return "<eventListener id=\"wait%d\" %s>%s</eventListener>"
                     .formatted(
                             i,

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.correlation.CaseTest;
-import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.ArrayList;
 import java.util.HashMap;

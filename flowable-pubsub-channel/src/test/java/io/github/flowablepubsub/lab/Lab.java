@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.lab;
 
-import java.util.function.Consumer;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
@@ -34,7 +34,11 @@ public final class Lab implements AutoCloseable {
     private final UnaryOperator<PubSubSettings> moreSettings;
     private final Consumer<ProcessEngineConfigurationImpl> moreConfiguration;
 
-    private Lab(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings, Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
+    private Lab(
+            Database database,
+            Map<Object, Object> beans,
+            UnaryOperator<PubSubSettings> moreSettings,
+            Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
         this.moreConfiguration = moreConfiguration;
         this.database = database;
         this.beans = beans;
@@ -61,7 +65,11 @@ public final class Lab implements AutoCloseable {
         return start(database, beans, moreSettings, engine -> {});
     }
 
-    public static Lab start(Database database, Map<Object, Object> beans, UnaryOperator<PubSubSettings> moreSettings, Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
+    public static Lab start(
+            Database database,
+            Map<Object, Object> beans,
+            UnaryOperator<PubSubSettings> moreSettings,
+            Consumer<ProcessEngineConfigurationImpl> moreConfiguration) {
         return new Lab(database, beans, moreSettings, moreConfiguration);
     }
 

@@ -119,7 +119,9 @@ class CaseRulesTest {
                 """
                 <stage id='%1$s'><extensionElements><flowable:planItemLifecycleListener targetState='active'
                   expression="${planItemInstance.setVariableLocal('orderId', '%1$s')}"/></extensionElements>%2$s</stage>""";
-        String plan = item("a") + item("b") + stage.formatted("a", listener("left", BY_ORDER))
+        String plan = item("a")
+                + item("b")
+                + stage.formatted("a", listener("left", BY_ORDER))
                 + stage.formatted("b", listener("right", BY_ORDER));
 
         assertThat(found("", plan)).isEmpty();

@@ -59,8 +59,7 @@ class DocumentedFindingsTest extends SharedShop {
             case OBSOLETE_START -> {
                 shop.deploy(payments, process("order", Snippets.start("start", "paid", "")));
                 String renamed = process("fulfilment", Snippets.start("start", "paid", ""));
-                shop.deployProcessFile(
-                        "", "order.bpmn", renamed.replace("</definitions>", snippet + "</definitions>"));
+                shop.deployProcessFile("", "order.bpmn", renamed.replace("</definitions>", snippet + "</definitions>"));
             }
             default -> {
                 String eventType = snippet.contains("eventType") ? "" : "<flowable:eventType>paid</flowable:eventType>";

@@ -1,12 +1,11 @@
 package io.github.flowablepubsub.relay;
 
-import java.util.concurrent.CompletableFuture;
-import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.ChannelPause;
-import io.github.flowablepubsub.inbox.ChannelId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -94,7 +94,9 @@ abstract class BehindBackoffContract {
     void aPauseDuringItsDeliveryLeavesTheNextOneDue() {
         List<InboxMessage> messages = failingWithSuccessors("paused");
         ChannelId channel = messages.get(0).channel();
-        steps.put("paused/0", () -> elsewhere(() -> inbox().pause(channel, ChannelPause.Scope.DELIVERY, "operator", "test")));
+        steps.put(
+                "paused/0",
+                () -> elsewhere(() -> inbox().pause(channel, ChannelPause.Scope.DELIVERY, "operator", "test")));
         failing.remove("paused/0");
 
         inbox().retry(messages.get(0).seen(), "operator");
@@ -113,7 +115,9 @@ abstract class BehindBackoffContract {
     void discardingAParkedOneDoesNotDisturbItsRunningSuccessor() {
         List<InboxMessage> messages = failingWithSuccessors("running");
         InboxMessage first = messages.get(0);
-        steps.put("running/1", () -> elsewhere(() -> inbox().discard(current(first).seen(), "operator", "wrong")));
+        steps.put(
+                "running/1",
+                () -> elsewhere(() -> inbox().discard(current(first).seen(), "operator", "wrong")));
 
         lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + first.id());
 

@@ -76,7 +76,9 @@ class H2ResultCacheTest {
             var h2 = ((SessionLocal) other.unwrap(JdbcConnection.class).getSession()).getDatabase();
             assertThat(h2.getOptimizeReuseResults()).isTrue();
             int underLock = pages.sizes.get(pages.sizes.size() - 1);
-            assertThat(pages.sizes.subList(0, pages.sizes.size() - 1)).isNotEmpty().doesNotContain(underLock);
+            assertThat(pages.sizes.subList(0, pages.sizes.size() - 1))
+                    .isNotEmpty()
+                    .doesNotContain(underLock);
         }
     }
 }

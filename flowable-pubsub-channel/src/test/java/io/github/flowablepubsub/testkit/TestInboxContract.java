@@ -24,7 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class TestInboxContract {
 
-    private static final String ASYNC = "<serviceTask id=\"check\" flowable:async=\"true\" flowable:delegateExpression=\"${slow}\"/>";
+    private static final String ASYNC =
+            "<serviceTask id=\"check\" flowable:async=\"true\" flowable:delegateExpression=\"${slow}\"/>";
 
     private final Semaphore entered = new Semaphore(0);
     private final Semaphore gate = new Semaphore(0);
@@ -49,9 +50,7 @@ abstract class TestInboxContract {
                         "timer",
                         "<intermediateCatchEvent id=\"later\"><timerEventDefinition><timeDuration>PT1H</timeDuration>"
                                 + "</timerEventDefinition></intermediateCatchEvent>"))
-                .deployProcess(Models.chain(
-                        "caller",
-                        "<callActivity id=\"call\" calledElement=\"timer\"/>"));
+                .deployProcess(Models.chain("caller", "<callActivity id=\"call\" calledElement=\"timer\"/>"));
     }
 
     private void work() {
@@ -77,7 +76,8 @@ abstract class TestInboxContract {
     }
 
     private void awaitRunningJob() {
-        assertThat(Uninterruptibles.tryAcquireUninterruptibly(entered, Duration.ofMinutes(1))).isTrue();
+        assertThat(Uninterruptibles.tryAcquireUninterruptibly(entered, Duration.ofMinutes(1)))
+                .isTrue();
     }
 
     @Test

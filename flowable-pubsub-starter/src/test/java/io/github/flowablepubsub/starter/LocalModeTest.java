@@ -55,8 +55,8 @@ class LocalModeTest {
             await().until(() -> app.consumers("audit-log").get(0).stored() == 1);
 
             app.inbound("typed", ", \"eventKeyAttribute\": \"event type\"");
-            await().until(() ->
-                    log.getAll().contains("/topics/typed?event+type=auftragAbgeschlossen' -d '{\"auftragId\":\"4711\"}'"));
+            await().until(() -> log.getAll()
+                    .contains("/topics/typed?event+type=auftragAbgeschlossen' -d '{\"auftragId\":\"4711\"}'"));
         }
         assertThatThrownBy(() -> post(url, "{}")).isInstanceOf(IOException.class);
     }

@@ -137,7 +137,11 @@ public final class HttpPublishing implements AutoCloseable {
             return;
         }
         List<PubsubMessage> all = server.published(topic);
-        reply(exchange, 200, "application/json", MessageJson.of(all.subList(Math.max(0, all.size() - MAX_SHOWN), all.size())));
+        reply(
+                exchange,
+                200,
+                "application/json",
+                MessageJson.of(all.subList(Math.max(0, all.size() - MAX_SHOWN), all.size())));
     }
 
     private static Map<String, String> attributes(URI uri) {

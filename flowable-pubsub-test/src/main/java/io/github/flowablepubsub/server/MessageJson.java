@@ -33,7 +33,9 @@ final class MessageJson {
         if (message.getData().isValidUtf8()) {
             fields.put("body", message.getData().toStringUtf8());
         } else {
-            fields.put("bodyBase64", Base64.getEncoder().encodeToString(message.getData().toByteArray()));
+            fields.put(
+                    "bodyBase64",
+                    Base64.getEncoder().encodeToString(message.getData().toByteArray()));
         }
         return fields;
     }

@@ -55,11 +55,16 @@ final class PubSubTestContext implements ContextCustomizerFactory {
             inbox.setLazyInit(true); // a test may have no database
             beans.registerBeanDefinition("pubSubTestInbox", inbox);
             Map<String, Object> properties = new HashMap<>(Map.of(
-                    "flowable.pubsub.embedded.enabled", "false",
-                    "flowable.pubsub.project-id", PubSubServer.PROJECT,
-                    "flowable.pubsub.emulator-host", server.endpoint(),
-                    "spring.cloud.gcp.pubsub.project-id", PubSubServer.PROJECT,
-                    "spring.cloud.gcp.pubsub.emulator-host", server.endpoint()));
+                    "flowable.pubsub.embedded.enabled",
+                    "false",
+                    "flowable.pubsub.project-id",
+                    PubSubServer.PROJECT,
+                    "flowable.pubsub.emulator-host",
+                    server.endpoint(),
+                    "spring.cloud.gcp.pubsub.project-id",
+                    PubSubServer.PROJECT,
+                    "spring.cloud.gcp.pubsub.emulator-host",
+                    server.endpoint()));
             for (PubSubTopic topic : topics) {
                 if (topic.value().isEmpty()) {
                     properties.put("flowable.pubsub.auto-create.enabled", "true");

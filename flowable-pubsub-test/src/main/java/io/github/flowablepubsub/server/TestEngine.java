@@ -26,14 +26,18 @@ record TestEngine(ProcessEngine engine) {
     /** Finds the engine that has this data source among those that Flowable has registered. */
     static Optional<TestEngine> on(DataSource database) {
         return ProcessEngines.getProcessEngines().values().stream()
-                .filter(engine -> Objects.equals(engine.getProcessEngineConfiguration().getDataSource(), database))
+                .filter(engine ->
+                        Objects.equals(engine.getProcessEngineConfiguration().getDataSource(), database))
                 .findFirst()
                 .map(TestEngine::new);
     }
 
     /** Returns the time of the engine's clock, which a test may have moved. */
     Instant now() {
-        return engine.getProcessEngineConfiguration().getClock().getCurrentTime().toInstant();
+        return engine.getProcessEngineConfiguration()
+                .getClock()
+                .getCurrentTime()
+                .toInstant();
     }
 
     /**
@@ -49,7 +53,8 @@ record TestEngine(ProcessEngine engine) {
                 Optional<RuntimeException> failure = Polling.until(timeout, () -> deleteOne(kind), Optional::isEmpty);
                 if (failure.isPresent()) {
                     throw new IllegalStateException(
-                            "Can't delete the instances within " + timeout + ": " + failure.get().getMessage(),
+                            "Can't delete the instances within " + timeout + ": "
+                                    + failure.get().getMessage(),
                             failure.get());
                 }
             }

@@ -162,8 +162,10 @@ public final class TestInbox {
      */
     public void resetWithInstances() {
         TestEngine found = engine.get()
-                .orElseThrow(() -> new IllegalStateException("No running engine has this data source. Pass"
-                        + " engine.getProcessEngineConfiguration().getDataSource(), and give each engine its own name"));
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "No running engine has this data source. Pass"
+                                        + " engine.getProcessEngineConfiguration().getDataSource(), and give each engine its own name"));
         // Messages start instances, and instances publish messages, so repeat until neither is left.
         for (int round = 0; round < MAX_ROUNDS; round++) {
             reset();

@@ -51,9 +51,7 @@ class HttpPublishingTest {
         assertThat(send(post(orders, ""))).startsWith("400");
         assertThat(send(post(orders, "x".repeat(11_000_000)))).startsWith("400");
         assertThat(send(post(orders, "{}").header("Origin", "null"))).startsWith("403");
-        assertThat(send(get(orders).DELETE()))
-                .startsWith("405")
-                .contains("curl");
+        assertThat(send(get(orders).DELETE())).startsWith("405").contains("curl");
         assertThat(server.published("orders")).isEmpty();
     }
 
@@ -64,7 +62,8 @@ class HttpPublishingTest {
         String id = server.publish("orders", "{\"size\": \"Größe\"}".getBytes(UTF_8), Map.of("type", "paid"), "4711");
         server.publish("orders", new byte[] {-1}, Map.of(), "");
 
-        JsonArray shown = JsonParser.parseString(send(get(orders)).substring("200 ".length())).getAsJsonArray();
+        JsonArray shown = JsonParser.parseString(send(get(orders)).substring("200 ".length()))
+                .getAsJsonArray();
 
         assertThat(shown).hasSize(100);
         assertThat(shown.get(0).getAsJsonObject().get("body").getAsString()).isEqualTo("order 1");
@@ -73,7 +72,8 @@ class HttpPublishingTest {
         assertThat(text.get("body").getAsString()).isEqualTo("{\"size\": \"Größe\"}");
         assertThat(text.get("attributes")).hasToString("{\"type\":\"paid\"}");
         assertThat(text.get("orderingKey").getAsString()).isEqualTo("4711");
-        assertThat(shown.get(99).getAsJsonObject().get("bodyBase64").getAsString()).isEqualTo("/w==");
+        assertThat(shown.get(99).getAsJsonObject().get("bodyBase64").getAsString())
+                .isEqualTo("/w==");
         assertThat(send(get(http.url("typo")))).startsWith("404").contains(orders);
     }
 

@@ -22,7 +22,8 @@ class PublishedTest {
                     .hasMessageContaining("orders has 1 of 2 messages");
             assertThatThrownBy(() -> server.awaitPublished("orders", 1001)).hasMessageContaining("between 1 and 1000");
 
-            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS).execute(() -> server.publish("orders", "second"));
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)
+                    .execute(() -> server.publish("orders", "second"));
 
             assertThat(server.awaitPublished("orders", 2))
                     .extracting(message -> message.getData().toStringUtf8())
