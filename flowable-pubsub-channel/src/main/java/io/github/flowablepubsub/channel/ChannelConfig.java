@@ -10,6 +10,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.reading.Limits;
 import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Mapping;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,6 +41,8 @@ public record ChannelConfig(
         @Property("Pub/Sub attribute that names the event; it takes precedence over channelEventKeyDetection.")
                 @Nullable
                 String eventKeyAttribute,
+        @Property("Conditions that a message must meet; other messages are discarded.")
+                List<FilterCondition> eventFilter,
         @Property("How the event key is found in the body.") @Nullable KeyDetection channelEventKeyDetection,
         @Property("How the tenant is found.") @Nullable TenantDetection channelEventTenantIdDetection,
         @Property(
@@ -79,7 +82,15 @@ public record ChannelConfig(
         subscriptions = subscription != null
                 ? List.of(subscription)
                 : subscriptions == null ? List.of() : List.copyOf(subscriptions);
+        eventFilter = eventFilter == null ? List.of() : List.copyOf(eventFilter);
     }
+
+    /** An entry of {@code eventFilter}. */
+    public record FilterCondition(
+            @Property(value = "JSON pointer, XPath or attribute:NAME that must have a value.", required = true)
+                    String path,
+            @Property(value = "The value must be one of these, compared as text.", text = Property.Text.FREE) @Nullable
+                    List<String> in) {}
 
     /** Flowable's {@code channelEventKeyDetection} section: how the event key is found. */
     public record KeyDetection(
@@ -212,6 +223,10 @@ public record ChannelConfig(
                 limits.maxTokens(),
                 limits.maxTreeTokens(),
                 limits.maxInflatedBytes().bytes());
+    }
+
+    public Mapping mapping(String eventKey) {
+        return mapping == null ? Mapping.NONE : mapping.of(eventKey);
     }
 
     public boolean findsTenantInBody() {

@@ -84,6 +84,10 @@ public record FieldOption(String path, String description, Kind kind, @Nullable 
                 options.add(new FieldOption(
                         path + ".lists", "the json field " + field + " in mapping.lists", Kind.JSON, field));
             }
+            for (String field : section.required()) {
+                options.add(new FieldOption(
+                        path + ".required", "the field " + field + " in mapping.required", Kind.ANY, field));
+            }
         }
         return options;
     }

@@ -2,10 +2,11 @@ package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.reading.Decoder;
 import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.Source;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that mapping, schema and detection fit a channel's {@code deserializerType}. */
+/** Checks that mapping, filter, schema and detection fit a channel's {@code deserializerType}. */
 record FormatCheck(PropertyCheck check, ChannelConfig config) {
 
     /** The body formats that Flowable does not know. It is made to build its JSON pipeline for them. */
@@ -24,6 +25,7 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
             paths("mapping", mapping);
             mapping.events().forEach((key, event) -> paths("mapping.events." + key, event));
         }
+        filter();
         check.require(
                 !ADDED_FORMATS.contains(format)
                         || (config.deserializerDelegateExpression() == null
@@ -59,22 +61,39 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
         if (mapping.root() != null) {
             path(section + ".root", mapping.root(), "");
         }
-        mapping.fields().forEach((field, source) -> {
-            String property = section + ".fields." + field;
-            if (source.startsWith(Mapping.ATTRIBUTE)) {
-                check.require(
-                        source.matches(Mapping.ATTRIBUTE + "\\S.*"),
-                        property,
-                        "needs the attribute's name right after the colon");
-            } else {
-                path(property, source, ", or attribute:NAME");
-            }
-        });
+        mapping.fields().forEach((field, paths) -> paths.forEach(path -> source(section + ".fields." + field, path)));
+    }
+
+    private void filter() {
+        check.require(
+                config.eventFilter().isEmpty() || config.pipelineDelegateExpression() == null,
+                "eventFilter",
+                "has no effect with pipelineDelegateExpression; remove one of them");
+        for (int i = 0; i < config.eventFilter().size(); i++) {
+            String property = "eventFilter." + i + ".path";
+            String path = config.eventFilter().get(i).path();
+            source(property, path);
+            check.require(
+                    config.claimCheckDelegateExpression() == null || path.startsWith(Source.ATTRIBUTE),
+                    property,
+                    "can't look into the body that a claim check fetches; use attribute:NAME");
+        }
+    }
+
+    private void source(String property, String source) {
+        if (source.startsWith(Source.ATTRIBUTE)) {
+            check.require(
+                    source.matches(Source.ATTRIBUTE + "\\S.*"),
+                    property,
+                    "needs the attribute's name right after the colon");
+        } else {
+            path(property, source, ", or attribute:NAME");
+        }
     }
 
     private void path(String property, String path, String alternative) {
         switch (config.deserializerType()) {
-            case "raw" -> check.require(false, property, "can't look into a raw body; map fields to attribute:NAME");
+            case "raw" -> check.require(false, property, "can't look into a raw body; use attribute:NAME");
             case "xml" -> {
                 check.require(
                         PropertyCheck.isXPath(path),

@@ -14,24 +14,32 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record MappingSettings(
         @Property("JSON pointer or XPath under which fields are looked up by name.") @Nullable String root,
-        @Property("By field name: a JSON pointer, an XPath, or attribute:NAME.") Map<String, String> fields,
+        @Property("JSON pointer, XPath or attribute:NAME; in a list, the first with a value wins.")
+                Map<String, List<String>> fields,
         @Property("Fields of type json that always get an array, even for one value or none.") List<String> lists,
-        @Property("By event key: root, fields and further lists for that event.") Map<String, MappingSettings> events) {
+        @Property("Fields without which a message is parked.") List<String> required,
+        @Property("By event key: root, fields, and further lists and required fields.")
+                Map<String, MappingSettings> events) {
 
     /** Copies the collections; null becomes an empty one. */
     public MappingSettings {
         fields = fields == null ? Map.of() : Map.copyOf(fields);
         lists = lists == null ? List.of() : List.copyOf(lists);
+        required = required == null ? List.of() : List.copyOf(required);
         events = events == null ? Map.of() : Map.copyOf(events);
     }
 
     public Mapping of(String eventKey) {
         MappingSettings event = events.getOrDefault(eventKey, this);
-        Map<String, String> merged = new HashMap<>(fields);
+        Map<String, List<String>> merged = new HashMap<>(fields);
         merged.putAll(event.fields);
-        Set<String> allLists = new LinkedHashSet<>(lists);
-        allLists.addAll(event.lists);
         String path = event.root == null ? root : event.root;
-        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged, allLists);
+        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged, union(lists, event.lists), union(required, event.required));
+    }
+
+    private static Set<String> union(List<String> shared, List<String> own) {
+        Set<String> all = new LinkedHashSet<>(shared);
+        all.addAll(own);
+        return all;
     }
 }

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.reflect.TypeToken;
 import io.github.flowablepubsub.channel.Property.Text;
 import io.github.flowablepubsub.support.NearMiss;
 import io.github.flowablepubsub.support.Texts;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
@@ -73,7 +75,7 @@ final class PropertyCheck {
             String path = prefix + property.getName();
             if (isSection(property.getType())) {
                 all.putAll(properties(path + ".", property.getType()));
-            } else if (property.getType() != Map.class || mapValues(property) == String.class) {
+            } else if (property.getType() != Map.class || !isSection(elementType(property))) {
                 all.put(path, property);
             }
         }
@@ -210,15 +212,19 @@ final class PropertyCheck {
         if (isSection(type)) {
             return section(path, value, type, Set.of());
         } else if (type == Map.class) {
-            Class<?> values = mapValues(property);
-            return values == String.class ? texts(path, value, property) : events(path, value, values);
+            Class<?> values = elementType(property);
+            return isSection(values) ? events(path, value, values) : texts(path, value, property);
+        } else if (type == List.class) {
+            Class<?> elements = elementType(property);
+            return isSection(elements) ? sections(path, value, elements) : list(path, value, property);
         }
-        return type == List.class ? list(path, value, property) : value(path, value, property);
+        return value(path, value, property);
     }
 
-    /** Returns the value type of a property that is a map. */
-    static Class<?> mapValues(RecordComponent property) {
-        return (Class<?>) ((ParameterizedType) property.getGenericType()).getActualTypeArguments()[1];
+    /** Returns the type of a list's elements or of a map's values. */
+    static Class<?> elementType(RecordComponent property) {
+        Type[] arguments = ((ParameterizedType) property.getGenericType()).getActualTypeArguments();
+        return TypeToken.of(arguments[arguments.length - 1]).getRawType();
     }
 
     /** Returns the properties of a section that its {@code events} entries may override. */
@@ -226,7 +232,7 @@ final class PropertyCheck {
         if (section == SchemaSettings.Event.class) {
             return Set.of("messageType");
         }
-        return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields", "lists");
+        return section == ChannelPolicy.class ? OF_AN_EVENT : Set.of("root", "fields", "lists", "required");
     }
 
     private ObjectNode texts(String path, JsonNode json, RecordComponent property) {
@@ -239,11 +245,9 @@ final class PropertyCheck {
             if (name.isBlank() || name.contains("${")) {
                 add(path + "." + name, entry.getValue(), "needs a name; placeholders are for values only");
             } else if (!entry.getValue().isNull()) {
-                require(
-                        !entry.getValue().isFloatingPointNumber(),
-                        path + "." + name,
-                        "must be in quotes, so that its digits are kept");
-                JsonNode right = value(path + "." + name, entry.getValue(), property);
+                JsonNode right = elementType(property) == List.class
+                        ? oneOrList(path + "." + name, entry.getValue(), property)
+                        : exactText(path + "." + name, entry.getValue(), property);
                 if (right != null) {
                     good.set(name, right);
                 }
@@ -276,6 +280,30 @@ final class PropertyCheck {
         return good;
     }
 
+    /** Returns the valid sections of a list. Each is named by its index, as in {@code eventFilter.0}. */
+    private ArrayNode sections(String path, JsonNode json, Class<?> type) {
+        ArrayNode good = MAPPER.createArrayNode();
+        if (!json.isArray() || json.isEmpty()) {
+            add(path, json, "must be a list of JSON objects, each with " + String.join(", ", properties("", type).keySet()));
+            return good;
+        }
+        int before = problems.size();
+        for (int i = 0; i < json.size(); i++) {
+            good.add(section(path + "." + i, json.get(i), type, Set.of()));
+        }
+        return problems.size() == before ? good : good.removeAll();
+    }
+
+    /** Returns a list also for a single text; null if nothing is valid. */
+    private @Nullable JsonNode oneOrList(String path, JsonNode json, RecordComponent property) {
+        if (json.isArray() && json.isEmpty()) {
+            add(path, json, "must be " + allowed(property) + ", or a list of at least one");
+            return null;
+        }
+        JsonNode list = list(path, json.isArray() ? json : MAPPER.createArrayNode().add(json), property);
+        return list == null || list.isEmpty() ? null : list;
+    }
+
     private @Nullable JsonNode list(String path, JsonNode json, RecordComponent property) {
         if (!json.isArray() || json.isEmpty()) {
             add(path, json, "must be a list; in it, each is " + allowed(property));
@@ -283,12 +311,19 @@ final class PropertyCheck {
         }
         ArrayNode good = MAPPER.createArrayNode();
         for (JsonNode element : json) {
-            JsonNode right = value(path, element, property);
+            JsonNode right = exactText(path, element, property);
             if (right != null) {
                 good.add(right);
+            } else if (text(property) == Text.FREE) {
+                good.add(""); // here, empty text is a value
             }
         }
         return good;
+    }
+
+    private @Nullable JsonNode exactText(String path, JsonNode value, RecordComponent property) {
+        require(!value.isFloatingPointNumber(), path, "must be in quotes, so that its digits are kept");
+        return value(path, value, property);
     }
 
     /**
@@ -337,7 +372,7 @@ final class PropertyCheck {
         Class<?> type = property.getType();
         List<String> words = words(property);
         String text = value.asText();
-        if (type == Object.class || value.isContainerNode()) {
+        if (type == Object.class || value.isContainerNode() || value.isNull()) {
             return type == Object.class;
         } else if (!words.isEmpty()) {
             return words.stream().anyMatch(word -> text.matches("(?s)" + word.replace("NAME", "\\s*\\S.*")));

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.reading.Compression;
-import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
@@ -47,12 +46,11 @@ public record RegisteredChannel(
      *     top of the body
      */
     public boolean canFill(String eventKey, String fieldNameOrJsonPointer) {
-        MappingSettings mapping = config.mapping();
         SchemaDecoder schema = schema();
         return schema == null
                 || config.payloadExtractorDelegateExpression() != null
                 || schema.ofEvent(eventKey)
-                        .canFill(mapping == null ? Mapping.NONE : mapping.of(eventKey), fieldNameOrJsonPointer);
+                        .canFill(config.mapping(eventKey), fieldNameOrJsonPointer);
     }
 
     /** Returns the extra bytes that a compressed body takes while it is read; 0 for an uncompressed body. */

@@ -62,20 +62,19 @@ public final class Rekeying {
         if (read.reading() instanceof ReadResult.Filtered) {
             return new Rejected(RowChange.discarded(Reason.FILTERED, null));
         }
-        if (read.reading() instanceof ReadResult.Unreadable unreadable
-                && read.keys().eventKey() == null) {
-            // The filter has not accepted the message, and may itself be what fails, so do not deliver it.
-            return new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()));
-        }
+        // An unreadable message is parked here: the filter may be what fails, and must not be bypassed.
+        Result unchanged = read.reading() instanceof ReadResult.Unreadable unreadable
+                ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
+                : new Unchanged();
         if (!write) {
-            return new Unchanged();
+            return unchanged;
         }
         NewMessage keyed = read.row(channel.id(), message, row.content(), null, null);
         boolean outdated = improves(row, read)
                 || (read.reading() instanceof ReadResult.Events && store.hasOutdatedKey(session, row, keyed));
         // Read the keys twice: keys that differ on every read would move the row between lanes forever.
         if (!outdated || !read.hasKeysOf(keys.read(channel, message, pubsubOrderingKey))) {
-            return new Unchanged();
+            return unchanged;
         }
         MessageStore.Deduplicated result = store.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
@@ -84,7 +83,7 @@ public final class Rekeying {
 
     private static boolean improves(InboxRow row, KeyReader.Result read) {
         MessageKeys keys = read.keys();
-        if (!(read.reading() instanceof ReadResult.Events)) {
+        if (!(read.reading() instanceof ReadResult.Events) && keys.correlationKey() == null) {
             return row.eventKey() == null && keys.eventKey() != null;
         }
         return !Objects.equals(row.eventKey(), keys.eventKey())

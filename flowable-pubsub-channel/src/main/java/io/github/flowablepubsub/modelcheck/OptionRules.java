@@ -2,6 +2,8 @@ package io.github.flowablepubsub.modelcheck;
 
 import static io.github.flowablepubsub.modelcheck.Wording.didYouMean;
 
+import com.google.common.collect.Multimap;
+import com.google.common.collect.TreeMultimap;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
@@ -12,6 +14,8 @@ import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +36,8 @@ record OptionRules(Deployed deployed, Inbound channel) {
     private static final Origin APPLICATION = new Origin("the application's properties", "", "flowable.pubsub");
 
     private static final String NO_EFFECT = "The option has no effect.";
+    private static final String DISCARDS_ALL = "The filter discards every message.";
+    private static final String FILTER = "eventFilter.";
 
     /** Matches a step of a JSON pointer that is written as in JSONPath: {@code items[0]}, {@code items[*]} or {@code *}. */
     private static final Pattern JSON_PATH_STEP = Pattern.compile("\\[(\\d*|\\*)](?=/|\\.|\\[|$)|/\\*(?=/|$)");
@@ -67,6 +73,7 @@ record OptionRules(Deployed deployed, Inbound channel) {
                     .forEach(problems::add);
         }
         pointers().forEach((option, pointer) -> pointer(option, pointer).ifPresent(problems::add));
+        filterNotInSchema().forEach(problems::add);
         return problems.stream();
     }
 
@@ -184,6 +191,24 @@ record OptionRules(Deployed deployed, Inbound channel) {
                         "Name the field as the schema does, or set mapping.fields." + field + "."));
     }
 
+    /** Reports the paths of {@code eventFilter} for which the schema has no place. */
+    private Stream<Problem> filterNotInSchema() {
+        SchemaDecoder schema = channel.registered().schema();
+        if (schema == null) {
+            return Stream.empty();
+        }
+        return pointers().entries().stream()
+                .filter(pointer -> pointer.getKey().startsWith(FILTER))
+                .filter(pointer -> pointer(pointer.getKey(), pointer.getValue()).isEmpty())
+                .filter(pointer -> Stream.concat(Stream.of(schema), schema.events().values().stream())
+                        .noneMatch(type -> type.canFill(Mapping.NONE, pointer.getValue())))
+                .map(pointer -> problem(
+                        pointer.getKey(),
+                        "The schema has no value at " + pointer.getValue() + ".",
+                        DISCARDS_ALL,
+                        "Write the path with the schema's names, from the top of the body."));
+    }
+
     /** The application's own extractor may read a field of a custom type from anywhere. */
     private boolean isReadFromBody(EventPayload field) {
         return !field.isNotForBody()
@@ -193,8 +218,8 @@ record OptionRules(Deployed deployed, Inbound channel) {
     }
 
     /** Returns the channel's JSON pointers by option. */
-    private Map<String, String> pointers() {
-        Map<String, String> pointers = new TreeMap<>();
+    private Multimap<String, String> pointers() {
+        Multimap<String, String> pointers = TreeMultimap.create();
         ChannelConfig config = channel.config();
         if (channel.registered().options().format() == BodyFormat.XML) {
             return pointers;
@@ -211,19 +236,22 @@ record OptionRules(Deployed deployed, Inbound channel) {
                     "channelEventTenantIdDetection.jsonPointerExpression",
                     config.channelEventTenantIdDetection().jsonPointerExpression());
         }
+        for (int i = 0; i < config.eventFilter().size(); i++) {
+            add(pointers, FILTER + i + ".path", config.eventFilter().get(i).path());
+        }
         if (config.mapping() != null) {
             add(pointers, "mapping", config.mapping());
         }
         return pointers;
     }
 
-    private static void add(Map<String, String> pointers, String path, MappingSettings section) {
+    private static void add(Multimap<String, String> pointers, String path, MappingSettings section) {
         add(pointers, path + ".root", section.root());
-        section.fields().forEach((field, source) -> add(pointers, path + ".fields." + field, source));
+        section.fields().forEach((field, sources) -> sources.forEach(source -> add(pointers, path + ".fields." + field, source)));
         section.events().forEach((key, event) -> add(pointers, path + ".events." + key, event));
     }
 
-    private static void add(Map<String, String> pointers, String option, @Nullable String source) {
+    private static void add(Multimap<String, String> pointers, String option, @Nullable String source) {
         if (source != null && source.startsWith("/")) {
             pointers.put(option, source);
         }
@@ -242,7 +270,7 @@ record OptionRules(Deployed deployed, Inbound channel) {
         return Optional.of(
                 FORM_FIELD.matcher(pointer).matches()
                         ? hint(option, problem, "Unless the body has such a name, the option finds nothing.", fix)
-                        : problem(option, problem, "The option finds nothing.", fix));
+                        : problem(option, problem, option.startsWith(FILTER) ? DISCARDS_ALL : "The option finds nothing.", fix));
     }
 
     private Problem hint(String option, String problem, String consequence, String fix) {

@@ -1,9 +1,14 @@
 package io.github.flowablepubsub.pipeline;
 
+import com.google.common.base.Joiner;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.github.flowablepubsub.channel.FieldOption;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.FieldHint;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Logs;
@@ -14,23 +19,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.model.EventPayload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * Warns where a channel file, its events and its messages do not fit together: once per deployed channel and event
  * definition or field.
  */
 final class ChannelWarnings {
-    private static final Logger log = LoggerFactory.getLogger(ChannelWarnings.class);
-
     private static final String NOT_DEDUPLICATED = "is not deduplicated";
+    private static final int MAX_SHAPES = 1000;
 
-    final ProtobufChecks protobuf = new ProtobufChecks();
+    /** The names that messages of an event have beside its fields. */
+    private record Shape(String definition, long otherNames) {}
+
+    final ProtobufChecks protobuf;
+
+    private final Logger log;
+
+    /** Gets the hints about a message's fields. */
+    private final Consumer<String> collector;
 
     private final LogLimit<String> checked = LogLimit.once();
     private final LogLimit<String> hinted = LogLimit.once();
@@ -38,8 +52,36 @@ final class ChannelWarnings {
     private final LogLimit<String> suspectFields = LogLimit.once();
     private final LogLimit<String> absentAttributes = LogLimit.once();
 
+    /** The fields for which a warning has named another place. */
+    private final Set<String> reportedElsewhere = ConcurrentHashMap.newKeySet();
+
+    /** The absent fields that were searched for in a message of each shape, which spares later messages that pass. */
+    private final LoadingCache<Shape, Set<String>> searched = CacheBuilder.newBuilder()
+            .maximumSize(MAX_SHAPES)
+            .build(CacheLoader.from(() -> ConcurrentHashMap.newKeySet()));
+
+    private ChannelWarnings(Logger log, ProtobufChecks protobuf, Consumer<String> collector) {
+        this.log = log;
+        this.protobuf = protobuf;
+        this.collector = collector;
+    }
+
+    static ChannelWarnings logged() {
+        return new ChannelWarnings(
+                LoggerFactory.getLogger(ChannelWarnings.class),
+                new ProtobufChecks(LoggerFactory.getLogger(ProtobufChecks.class)),
+                hint -> {});
+    }
+
+    static ChannelWarnings collected(Consumer<String> hints) {
+        return new ChannelWarnings(NOPLogger.NOP_LOGGER, new ProtobufChecks(NOPLogger.NOP_LOGGER), hints);
+    }
+
     void missingFields(
-            RegisteredChannel channel, EventDefinitions.Known event, String messageId, Map<String, String> hints) {
+            RegisteredChannel channel, EventDefinitions.Known event, String messageId, Map<String, FieldHint> hints) {
+        if (hints.isEmpty()) {
+            return;
+        }
         boolean first = hinted.allows(event.id());
         Logs.at(
                 first ? Level.WARN : Level.DEBUG,
@@ -48,10 +90,54 @@ final class ChannelWarnings {
                 messageId,
                 channel.id(),
                 event.model().getKey(),
-                String.join(". ", hints.values()));
+                Joiner.on(". ").join(hints.values()));
         if (first) {
-            reportedEmpty.addAll(hints.keySet()); // they have had their warning
+            hints.forEach((name, hint) -> {
+                markReported(name, hint);
+                collector.accept(hint.text());
+            });
         }
+    }
+
+    /** Notes that a field has had its warning, and returns whether it is the first. */
+    private boolean markReported(String field, FieldHint hint) {
+        if (hint.elsewhere()) {
+            reportedElsewhere.add(field);
+        }
+        return reportedEmpty.add(field);
+    }
+
+    /**
+     * Warns about absent fields in whose place the message has a similar name that the channel does not read.
+     *
+     * @param expected selects the fields that the message itself should have
+     */
+    void renamedFields(
+            RegisteredChannel channel,
+            EventDefinitions.Known event,
+            Incoming message,
+            PayloadReader fields,
+            Predicate<EventPayload> expected) {
+        List<EventPayload> absent = fields.missing(expected.and(field -> !reportedElsewhere.contains(field.getName())));
+        if (absent.isEmpty()) {
+            return;
+        }
+        Set<String> done = searched.getUnchecked(new Shape(event.id(), fields.otherNames()));
+        List<EventPayload> suspects = new ArrayList<>();
+        for (EventPayload field : absent) {
+            // A field that the schema has was only left unset.
+            if (done.add(field.getName())
+                    && (channel.schema() == null
+                            || field.isHeader()
+                            || !channel.canFill(event.model().getKey(), field.getName()))) {
+                suspects.add(field);
+            }
+        }
+        fields.explainRenamed(suspects).forEach((name, hint) -> {
+            if (reportedElsewhere.add(name)) {
+                warnOnce(channel, message, "may have a renamed field", hint);
+            }
+        });
     }
 
     /**
@@ -72,8 +158,8 @@ final class ChannelWarnings {
         fields.explainMissing(field ->
                         (mapped.test(field) || isKey.test(field.getName())) && !reportedEmpty.contains(field.getName()))
                 .forEach((name, hint) -> {
-                    if (reportedEmpty.add(name)) {
-                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint);
+                    if (markReported(name, hint)) {
+                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint.text());
                     }
                 });
     }
@@ -103,7 +189,8 @@ final class ChannelWarnings {
         }
     }
 
-    private static void warnOnce(RegisteredChannel channel, Incoming message, String problem, String hint) {
+    private void warnOnce(RegisteredChannel channel, Incoming message, String problem, String hint) {
+        collector.accept(hint);
         log.warn(
                 "Message {} of channel {} {}: {}. Further such messages are not logged",
                 message.messageId(),

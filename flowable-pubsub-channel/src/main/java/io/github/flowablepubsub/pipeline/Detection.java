@@ -10,9 +10,11 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Source;
 import io.github.flowablepubsub.reading.UnreadableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.flowable.eventregistry.api.FlowableEventInfo;
 import org.flowable.eventregistry.api.InboundEventTenantDetector;
@@ -30,6 +32,49 @@ record Detection(
 
     /** The event key of an empty body that names no event, such as a Debezium tombstone. */
     private static final String EMPTY_BODY = "(empty body)";
+
+    /** Returns the event key that an attribute or the channel file gives; null if it must be read from the body. */
+    static @Nullable String keyWithoutBody(ChannelConfig config, Map<String, String> attributes) {
+        String named = config.eventKeyAttribute() == null ? null : attributes.get(config.eventKeyAttribute());
+        KeyDetection detection = config.channelEventKeyDetection();
+        String key = named == null && detection != null ? detection.fixedValue() : named;
+        return key == null || !Keys.column(key.strip()).equals(key.strip()) ? null : key.strip();
+    }
+
+    /** Returns where the channel reads the event key and the tenant of this message. */
+    List<Source> sources() {
+        List<Source> sources = new ArrayList<>();
+        KeyDetection key = config.channelEventKeyDetection();
+        Location ofKey = key == null ? null : key.location(isXml());
+        if (config.eventKeyAttribute() != null && message.getHeaders().containsKey(config.eventKeyAttribute())) {
+            sources.add(new Source(config.eventKeyAttribute(), null));
+        } else if (ofKey != null) {
+            sources.add(new Source(null, ofKey));
+        }
+        String ofTenant = tenantPath();
+        if (ofTenant != null) {
+            sources.add(new Source(null, Location.at(ofTenant)));
+        }
+        return sources;
+    }
+
+    /** Returns those of the {@link #sources} that are in the body. */
+    List<Location> locations() {
+        return sources().stream().map(Source::location).filter(Objects::nonNull).toList();
+    }
+
+    boolean asksBeanForTenant() {
+        TenantDetection detection = config.channelEventTenantIdDetection();
+        return detection != null && detection.delegateExpression() != null;
+    }
+
+    private @Nullable String tenantPath() {
+        TenantDetection detection = config.channelEventTenantIdDetection();
+        if (detection == null) {
+            return null;
+        }
+        return isXml() ? detection.xPathExpression() : detection.jsonPointerExpression();
+    }
 
     String eventKey() {
         String attribute = config.eventKeyAttribute();
@@ -116,7 +161,7 @@ record Detection(
     private @Nullable String detectTenant() {
         TenantDetection detection = config.channelEventTenantIdDetection();
         if (detection != null && config.deserializerDelegateExpression() == null) {
-            String path = isXml() ? detection.xPathExpression() : detection.jsonPointerExpression();
+            String path = tenantPath();
             if (detection.fixedValue() != null) {
                 return detection.fixedValue();
             } else if (path != null) {

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys of one message, repeatedly if necessary. The channel's filter is called only until it gives a verdict.
+ * Reads the keys of one message, repeatedly if necessary. The channel's filter bean is called only until it gives a
+ * verdict. Its {@code eventFilter} is applied each time, so that a retry discards what a new filter rejects.
  *
  * <p>A row has an event key only if the filter accepted its message. The delivery relies on this to know the verdict.
  */
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyReader {
     private final MessageReader reader;
     private @Nullable String retainedAs;
-    private boolean filtered;
+    private ReadResult.@Nullable Filtered filtered;
 
     /**
      * Creates a key reader for one message.
@@ -79,16 +80,13 @@ public final class KeyReader {
 
     /** Reads the message and derives its keys. Pass an empty {@code pubsubOrderingKey} if it has none. */
     public Result read(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
-        ReadResult reading;
-        if (filtered) {
-            reading = new ReadResult.Filtered();
-        } else if (retainedAs != null) {
-            reading = reader.readUnfiltered(channel, message);
-        } else {
-            reading = reader.read(channel, message, eventKey -> retainedAs = Keys.indexed(eventKey));
-        }
-        filtered = reading instanceof ReadResult.Filtered;
-        return result(channel, message, pubsubOrderingKey, reading);
+        ReadResult reading = filtered != null
+                ? filtered
+                : reader.read(channel, message, retainedAs == null ? eventKey -> retainedAs = Keys.indexed(eventKey) : null);
+        filtered = reading instanceof ReadResult.Filtered dropped ? dropped : null;
+        Result result = result(channel, message, pubsubOrderingKey, reading);
+        // An unreadable message takes no deduplication key, so that a corrected copy does not conflict with it.
+        return reading instanceof ReadResult.Unreadable ? new Result(reading, result.keys(), null, "") : result;
     }
 
     /** Returns only the keys that can be derived without reading the message's body. */
@@ -97,7 +95,7 @@ public final class KeyReader {
                 channel,
                 message,
                 pubsubOrderingKey,
-                filtered ? new ReadResult.Filtered() : new ReadResult.Unreadable(""));
+                filtered != null ? filtered : new ReadResult.Unreadable(""));
     }
 
     private Result result(RegisteredChannel channel, Incoming message, String pubsubOrderingKey, ReadResult reading) {

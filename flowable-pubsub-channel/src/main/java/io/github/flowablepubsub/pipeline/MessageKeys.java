@@ -34,7 +34,7 @@ public record MessageKeys(
      * @param pubsubOrderingKey Pub/Sub's ordering key; empty if there is none
      */
     public static MessageKeys of(ReadResult reading, String messageId, KeySource order, String pubsubOrderingKey) {
-        EventInstance event = first(reading);
+        EventInstance event = reading instanceof ReadResult.Unreadable unreadable ? unreadable.event() : first(reading);
         String key = order.type() == KeySource.Type.ORDERING_KEY
                 ? pubsubOrderingKey
                 : event == null ? "" : orderKey(event, order);
@@ -70,6 +70,8 @@ public record MessageKeys(
     private static String tenant(ReadResult reading) {
         if (reading instanceof ReadResult.UnknownEvent unknown) {
             return unknown.tenantId();
+        } else if (reading instanceof ReadResult.Unreadable unreadable) {
+            return unreadable.tenantId();
         }
         EventInstance event = first(reading);
         return event == null ? "" : Strings.nullToEmpty(event.getTenantId());

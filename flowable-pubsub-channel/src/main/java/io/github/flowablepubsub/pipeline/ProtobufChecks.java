@@ -11,21 +11,23 @@ import java.util.TreeSet;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.model.EventPayload;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects signs that a channel reads messages with the wrong Protobuf type. That rarely fails, because binary Protobuf
  * names no type, and absent fields have defaults. One instance serves one deployed channel. Thread safe.
  */
 final class ProtobufChecks {
-    private static final Logger log = LoggerFactory.getLogger(ProtobufChecks.class);
-
+    private final Logger log;
     private final LogLimit<String> onlyDefaults = LogLimit.once();
 
     /** The events that an attribute has named, and that were read with the main message type. */
     private final Set<String> ofMainType = new TreeSet<>();
 
     private boolean warnedOfMainType;
+
+    ProtobufChecks(Logger log) {
+        this.log = log;
+    }
 
     /** Warns once if events that an attribute tells apart may have message types that the channel does not name. */
     synchronized void checkMessageType(

@@ -21,8 +21,17 @@ public sealed interface ReadResult {
         }
     }
 
-    /** The channel's filter dropped the message. */
-    record Filtered() implements ReadResult {}
+    /**
+     * The channel's filter dropped the message.
+     *
+     * @param condition the condition of {@code eventFilter} that it fails; null if a bean dropped it
+     */
+    record Filtered(@Nullable String condition) implements ReadResult {
+        /** Creates the result for a message that a bean dropped. */
+        public Filtered() {
+            this(null);
+        }
+    }
 
     /**
      * The message's event has no deployed definition yet.
@@ -37,10 +46,17 @@ public sealed interface ReadResult {
     }
 
     /**
-     * The message's body or event key can't be read.
+     * The message's body, its event key or a field can't be read.
      *
      * @param error cause and fix without values, then {@code Reason.MESSAGES}, then exception texts that may quote the
      *     body
+     * @param tenantId empty if the message has none, or it can't be read
+     * @param event has only those correlation parameters that can be read; null if the event key can't be
      */
-    record Unreadable(String error) implements ReadResult {}
+    record Unreadable(String error, String tenantId, @Nullable EventInstance event) implements ReadResult {
+        /** Creates the result for a message of which nothing can be read. */
+        public Unreadable(String error) {
+            this(error, "", null);
+        }
+    }
 }

@@ -28,7 +28,27 @@ public abstract class Body {
             public Object whole() {
                 return tree;
             }
+
+            @Override
+            boolean hasPaths() {
+                return false;
+            }
         };
+    }
+
+    /** Returns a stand-in for a body that can't be opened. It has no values. */
+    public static Body unopened() {
+        return new Body() {
+            @Override
+            public Object whole() {
+                throw new UnreadableException("The body can't be opened");
+            }
+        };
+    }
+
+    /** Returns false for what a deserializer has made of the body, if that is neither a JSON nor an XML tree. */
+    boolean hasPaths() {
+        return true;
     }
 
     /** Returns the whole body as Flowable's beans expect it: a JSON node, a document, text or bytes. */
@@ -57,6 +77,29 @@ public abstract class Body {
     /** Returns the values at the given locations, without entries for those that do not exist. */
     Map<Location, Value> find(Collection<Location> locations) {
         return Map.of();
+    }
+
+    /** Looks up several locations in one pass, so that later requests for any of them need no pass of their own. */
+    void prefetch(Collection<Location> locations) {
+        try {
+            find(locations);
+        } catch (UnreadableException e) {
+            // It is thrown again if the value that causes it is really needed.
+        }
+    }
+
+    /**
+     * Returns a hash of the names that the last pass has seen beside those that it looked for. Bodies with the same hash
+     * have the same candidates for a renamed field.
+     */
+    long otherNames() {
+        return 0;
+    }
+
+    /** Hashes a name so that sums of such hashes rarely collide. */
+    static long hash(String name) {
+        long mixed = name.hashCode() * 0x9E3779B97F4A7C15L;
+        return mixed ^ (mixed >>> 32);
     }
 
     /** Throws {@link UnreadableException} if the value at the path exists but is not an object with fields. */

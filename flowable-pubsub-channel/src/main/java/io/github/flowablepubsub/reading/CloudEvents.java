@@ -36,8 +36,8 @@ public final class CloudEvents {
      */
     public static Mapping inBinaryMode(Mapping mapping, EventModel event, Body body) {
         List<Location> inData = event.getPayload().stream()
-                .map(mapping::location)
-                .filter(location -> location != null && location.isWithin(DATA))
+                .flatMap(field -> mapping.locations(field).stream())
+                .filter(location -> location.isWithin(DATA))
                 .toList();
         if (inData.isEmpty()) {
             return mapping;
@@ -46,24 +46,39 @@ public final class CloudEvents {
                 .map(location -> Location.at(inBinaryMode(location.pointer(), "")))
                 .toList();
         String data = !body.find(inData).isEmpty() && body.find(inBody).isEmpty() ? DATA : "";
-        Map<String, String> fields = new HashMap<>();
+        Map<String, List<String>> fields = new HashMap<>();
         boolean rootIsData = Location.at(mapping.root()).isWithin(DATA);
-        mapping.fields().forEach((name, source) -> fields.put(name, inBinaryMode(source, data)));
+        mapping.fields()
+                .forEach((name, paths) -> fields.put(
+                        name,
+                        paths.stream().map(path -> inBinaryMode(path, data)).toList()));
         for (EventPayload field : event.getPayload()) {
             if (!rootIsData && !field.isNotForBody() && !field.isFullPayload()) {
                 fields.putIfAbsent(
-                        field.getName(), inBinaryMode(new Location(mapping.root(), field.getName()).pointer(), data));
+                        field.getName(),
+                        List.of(inBinaryMode(new Location(mapping.root(), field.getName()).pointer(), data)));
             }
         }
-        return new Mapping(rootIsData ? inBinaryMode(mapping.root(), data) : mapping.root(), fields, mapping.lists());
+        String root = rootIsData ? inBinaryMode(mapping.root(), data) : mapping.root();
+        return new Mapping(root, fields, mapping.lists(), mapping.required(), mapping);
+    }
+
+    /** Returns where a message in binary mode may have what a path into the structured envelope means. */
+    static List<Source> inBinaryMode(String path) {
+        return List.of(Source.of(inBinaryMode(path, "")), Source.of(path));
+    }
+
+    /** Translates a path into the body of a message in binary mode to one into the structured envelope. */
+    static String inEnvelope(String path) {
+        return path.startsWith(Source.ATTRIBUTE) || Location.at(path).isWithin(DATA) ? path : DATA + path;
     }
 
     private static String inBinaryMode(String source, String data) {
-        if (source.startsWith(Mapping.ATTRIBUTE)) {
+        if (source.startsWith(Source.ATTRIBUTE)) {
             return source;
         }
         return Location.at(source).isWithin(DATA)
                 ? data + source.substring(DATA.length())
-                : Mapping.ATTRIBUTE + "ce-" + source.substring(1);
+                : Source.ATTRIBUTE + "ce-" + source.substring(1);
     }
 }

@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -22,31 +21,33 @@ final class FieldSearch {
     /** Names that are safe to show in a hint. Others may be data, such as the keys of a map, and are masked. */
     private static final Pattern IDENTIFIER = Pattern.compile("@?[A-Za-z_][A-Za-z_-]{0,40}[0-9]?");
 
-    private static final CharMatcher SEPARATORS = CharMatcher.anyOf("_-@ ");
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     /** The most names kept for one object, which may be a large map. */
     private static final int MAX_MEMBERS = 1000;
 
     private final Set<String> wanted;
+    private final Set<String> declared;
     private final List<String> path = new ArrayList<>();
     private final Map<String, List<String>> found = new HashMap<>();
 
     /** The names of the members at each beginning of the expected paths. */
     private final Map<PathTree, Set<String>> members = new HashMap<>();
 
+    private final Map<PathTree, SimilarNames> indexes = new HashMap<>();
     private final PathTree expected = new PathTree();
 
     /** The nodes of the expected paths that match each level of the current path. */
     private final Deque<List<PathTree>> matching = new ArrayDeque<>();
 
-    FieldSearch(Collection<String> fields) {
-        wanted = fields.stream().map(FieldSearch::normalize).collect(Collectors.toSet());
-    }
-
-    /** Normalizes a name, so that {@code orderId}, {@code OrderID} and {@code order_id} are equal. */
-    static String normalize(String name) {
-        return SEPARATORS.removeFrom(name).toLowerCase(Locale.ROOT);
+    /**
+     * Creates a search for the fields with the given names.
+     *
+     * @param declared names that the channel reads, which are no misspelling of another one
+     */
+    FieldSearch(Collection<String> fields, Set<String> declared) {
+        this.wanted = fields.stream().map(SimilarNames::normalize).collect(Collectors.toSet());
+        this.declared = declared;
     }
 
     /** Registers a path, by its steps, for which {@link #nearMiss} will be asked. */
@@ -73,7 +74,7 @@ final class FieldSearch {
         }
         matching.push(matching.isEmpty() ? List.of(expected) : PathTree.descend(parents, name));
         path.add(name == null ? "*" : name);
-        String key = name == null ? "" : normalize(name);
+        String key = name == null ? "" : SimilarNames.normalize(name);
         if (wanted.contains(key)) {
             List<String> earlier = found.get(key);
             if (earlier == null || earlier.size() > path.size()) {
@@ -86,24 +87,54 @@ final class FieldSearch {
         return step.equals("*") || DIGITS.matchesAllOf(step);
     }
 
-    /** Returns the path up to its first step that the body lacks, with a similar name in its place; null if none is. */
+    /**
+     * A path that the body has, as far as it was checked.
+     *
+     * @param existing the path up to the step that differs from the expected one
+     * @param rest the remaining steps of the expected path
+     */
+    record Miss(String existing, String rest) {}
+
+    /**
+     * Finds a similar name for the first step of a path that the body lacks, or else for its last step.
+     *
+     * @param loosely whether a name may also differ in several letters; that compares it with each member
+     * @return null if there is none
+     */
     @Nullable
-    String nearMiss(List<String> steps, Set<String> except) {
+    Miss nearMiss(List<String> steps, boolean loosely) {
         PathTree parent = expected;
         for (int i = 0; i < steps.size(); i++) {
-            Set<String> names = members.getOrDefault(parent, Set.of());
-            parent = child(parent, steps.get(i));
-            if (!isAnyElement(steps.get(i)) && !names.contains(steps.get(i))) {
-                String prefix = steps.stream().limit(i).map(step -> "/" + step).collect(Collectors.joining());
-                List<String> candidates = names.stream()
-                        .filter(name -> IDENTIFIER.matcher(name).matches() && !except.contains(name))
-                        .toList();
-                return NearMiss.closest(steps.get(i), candidates, FieldSearch::normalize)
-                        .map(name -> prefix + "/" + name)
-                        .orElse(null);
+            String step = steps.get(i);
+            boolean isLast = i == steps.size() - 1;
+            if (!isAnyElement(step) && (isLast || !members.getOrDefault(parent, Set.of()).contains(step))) {
+                String similar = similar(parent, step, loosely);
+                return similar == null
+                        ? null
+                        : new Miss(joined(steps.subList(0, i)) + "/" + similar, joined(steps.subList(i + 1, steps.size())));
             }
+            parent = child(parent, step);
         }
         return null;
+    }
+
+    private @Nullable String similar(PathTree parent, String step, boolean loosely) {
+        String similar = indexes.computeIfAbsent(parent, any -> new SimilarNames(undeclared(parent)))
+                .of(step);
+        return similar == null && loosely
+                ? NearMiss.closest(step, undeclared(parent), SimilarNames::normalize).orElse(null)
+                : similar;
+    }
+
+    private List<String> undeclared(PathTree parent) {
+        return members.getOrDefault(parent, Set.of()).stream()
+                .filter(name -> !declared.contains(name) && !parent.has(name))
+                .filter(IDENTIFIER.asMatchPredicate())
+                .toList();
+    }
+
+    private static String joined(List<String> steps) {
+        return steps.stream().map(step -> "/" + step).collect(Collectors.joining());
     }
 
     void leave() {
@@ -114,7 +145,7 @@ final class FieldSearch {
     /** Returns the shortest path to a member whose name resembles the field's; null if there is none. */
     @Nullable
     String pathOf(String field) {
-        List<String> names = found.get(normalize(field));
+        List<String> names = found.get(SimilarNames.normalize(field));
         if (names == null) {
             return null;
         }

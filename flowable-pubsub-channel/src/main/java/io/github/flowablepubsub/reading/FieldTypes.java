@@ -60,9 +60,37 @@ public final class FieldTypes {
                 return exact;
             }
         }
-        throw new UnreadableException("Field " + field.getName() + " of event " + eventKey + " is declared as "
-                + field.getType() + ", but the message has " + value.kind().description
-                + " there that is not exactly one; fix the publisher, the field's type or its mapping");
+        throw new UnreadableException("Field " + field.getName() + " must be " + expected(type)
+                + ", but the message has " + found(type, value) + "; fix the publisher, the field's mapping, or its"
+                + " type in event " + eventKey);
+    }
+
+    private static String expected(String type) {
+        return switch (type) {
+            case "integer", "long" -> "a whole number";
+            case "double" -> "a number";
+            case "boolean" -> "true or false";
+            default -> "a single value";
+        };
+    }
+
+    /** Describes a value that does not fit a type, without quoting it. */
+    private static String found(String type, Value value) {
+        String text = value.text();
+        if (text == null || value.kind() == Kind.ELEMENTS) {
+            return value.kind().description;
+        } else if (text.isBlank()) {
+            return "empty text";
+        }
+        try {
+            boolean fraction = number(text).stripTrailingZeros().scale() > 0;
+            if (!isNumber(type)) {
+                return "a number";
+            }
+            return fraction && !type.equals("double") ? "a fraction" : "one that type " + type + " can't hold exactly";
+        } catch (ArithmeticException | NumberFormatException notANumber) {
+            return value.kind() == Kind.NUMBER && isNumber(type) ? "one that is too long" : value.kind().description;
+        }
     }
 
     /** Converts text to one of Flowable's scalar types; null if the type can't represent it exactly. */

@@ -119,6 +119,11 @@ final class JsonBody extends TreeBody {
     }
 
     @Override
+    long otherNames() {
+        return super.otherNames() + (decodedData == null ? 0 : decodedData.otherNames());
+    }
+
+    @Override
     void search(FieldSearch search) {
         super.search(search);
         if (decodedData != null) {

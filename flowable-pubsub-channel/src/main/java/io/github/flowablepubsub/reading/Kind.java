@@ -3,8 +3,8 @@ package io.github.flowablepubsub.reading;
 /** The shape of a value in a message. */
 enum Kind {
     NULL("null"),
-    TEXT("a text"),
-    XML_TEXT("a text"),
+    TEXT("text"),
+    XML_TEXT("text"),
     NUMBER("a number"),
     BOOLEAN("a boolean"),
     OBJECT("an object"),

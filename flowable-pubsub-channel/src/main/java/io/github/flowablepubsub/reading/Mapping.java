@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.reading;
 
 import io.github.flowablepubsub.Internal;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -10,17 +12,26 @@ import org.jspecify.annotations.Nullable;
  * Where the fields of one event are in a message.
  *
  * @param root path under which fields are looked up by name; empty for the top level
- * @param fields by field name: a path from the top of the body, or {@code attribute:NAME}
+ * @param fields by field name: the {@linkplain Source#of paths} that are tried in order
  * @param lists names of the fields that are always an array
+ * @param required names of the fields that must have a value
+ * @param ofEnvelope the channel file's mapping, if this one is its translation for a CloudEvent in binary mode
  */
 @Internal
-public record Mapping(String root, Map<String, String> fields, Set<String> lists) {
+public record Mapping(
+        String root,
+        Map<String, List<String>> fields,
+        Set<String> lists,
+        Set<String> required,
+        @Nullable Mapping ofEnvelope) {
 
     /** The default mapping: every field is at the top level, under its own name. */
-    public static final Mapping NONE = new Mapping("", Map.of(), Set.of());
+    public static final Mapping NONE = new Mapping("", Map.of(), Set.of(), Set.of());
 
-    /** The prefix of a field source that names a Pub/Sub attribute. */
-    public static final String ATTRIBUTE = "attribute:";
+    /** Creates a mapping as a channel file has it. */
+    public Mapping(String root, Map<String, List<String>> fields, Set<String> lists, Set<String> required) {
+        this(root, fields, lists, required, null);
+    }
 
     /** Whether an XPath has a namespace prefix that would never match. Only paths of plain child steps may have prefixes. */
     public static boolean hasUnusablePrefix(String xpath) {
@@ -43,23 +54,23 @@ public record Mapping(String root, Map<String, String> fields, Set<String> lists
         return lists.contains(field.getName()) && "json".equals(field.getType());
     }
 
-    /** Returns the attribute from which a field is read before the body is tried; null if there is none. */
-    @Nullable
-    String attribute(EventPayload field, boolean rawBody) {
-        String source = fields.get(field.getName());
-        if (source != null) {
-            return source.startsWith(ATTRIBUTE) ? source.substring(ATTRIBUTE.length()) : null;
+    /** Returns the places where a field is looked for, in order. */
+    List<Source> sources(EventPayload field, boolean rawBody) {
+        List<String> paths = fields.get(field.getName());
+        if (paths != null) {
+            return paths.stream().map(Source::of).toList();
         }
-        return (field.isHeader() || rawBody) && !field.isFullPayload() ? field.getName() : null;
+        Source byName = new Source(null, new Location(root, field.getName()));
+        return (field.isHeader() || rawBody) && !field.isFullPayload()
+                ? List.of(new Source(field.getName(), null), byName)
+                : List.of(byName);
     }
 
-    /** Returns where a field is in the body; null if it is mapped to an attribute. */
-    @Nullable
-    Location location(EventPayload field) {
-        String source = fields.get(field.getName());
-        if (source == null) {
-            return new Location(root, field.getName());
-        }
-        return source.startsWith(ATTRIBUTE) ? null : Location.at(source);
+    /** Returns where a field is looked for in the body; empty if it is mapped to attributes only. */
+    public List<Location> locations(EventPayload field) {
+        return sources(field, false).stream()
+                .map(Source::location)
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

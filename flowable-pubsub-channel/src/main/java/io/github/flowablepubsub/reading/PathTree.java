@@ -20,6 +20,10 @@ final class PathTree {
         return children.computeIfAbsent(step, any -> new PathTree());
     }
 
+    boolean has(String step) {
+        return children.containsKey(step);
+    }
+
     /** Makes this node match everything below it. */
     void markAsTarget() {
         target = true;

@@ -5,10 +5,12 @@ import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -30,26 +32,38 @@ public final class PayloadReader {
     private final Mapping mapping;
     private final Body body;
     private final Map<String, String> attributes;
+    private final List<Source> detected;
     private final Map<String, EventPayloadInstance> payload = new HashMap<>();
-    private long embeddedTokens;
 
-    public PayloadReader(EventModel event, Mapping mapping, Body body, Map<String, String> attributes) {
+    /** Where the body had each field that was read from it. */
+    private final Map<String, Location> foundAt = new HashMap<>();
+
+    /** The fields for which the message has null. A list then gets an empty array. */
+    private final Set<String> nulls = new HashSet<>();
+
+    private long embeddedTokens;
+    private long otherNames;
+
+    /**
+     * Creates a reader that has not read anything yet.
+     *
+     * @param detected where the channel reads the event key and the tenant, which are no renamed fields
+     */
+    public PayloadReader(
+            EventModel event, Mapping mapping, List<Source> detected, Body body, Map<String, String> attributes) {
         this.event = event;
         this.mapping = mapping;
+        this.detected = detected;
         this.body = body;
         this.attributes = attributes;
     }
 
-    /**
-     * Reads the selected fields from the attributes. Call it before {@link #readBody}, because an attribute takes
-     * precedence.
-     */
-    public void readAttributes(Predicate<EventPayload> which) {
+    /** Reads the selected header fields that the mapping does not name. Call it first, because an attribute takes precedence. */
+    public void readHeaders(Predicate<EventPayload> which) {
         for (EventPayload field : missing(which)) {
-            String name = mapping.attribute(field, body instanceof RawBody);
-            String text = name == null ? null : attributes.get(name);
-            if (text != null) {
-                put(asHeader(field), FieldTypes.read(event.getKey(), field, shaped(field, Value.ofAttribute(text))));
+            Source first = sources(field).get(0);
+            if (first.attribute() != null && !mapping.fields().containsKey(field.getName())) {
+                read(field, List.of(first), Map.of(), null);
             }
         }
     }
@@ -67,30 +81,78 @@ public final class PayloadReader {
         return header;
     }
 
-    /** Reads the selected fields that have no value yet from the body. */
-    public void readBody(Predicate<EventPayload> which, @Nullable ValueTransformer transformer) {
-        Map<EventPayload, Location> wanted = new LinkedHashMap<>();
+    /** Reads the selected fields that have no value yet, in one pass over the body. */
+    public void read(Predicate<EventPayload> which, @Nullable ValueTransformer transformer) {
+        Map<EventPayload, List<Source>> wanted = new LinkedHashMap<>();
         for (EventPayload field : missing(which)) {
-            Location location = mapping.location(field);
             if (field.isFullPayload() && !mapping.moves(field)) {
                 put(field, body instanceof RawBody raw && "bytes".equals(field.getType()) ? raw.bytes() : body.whole());
-            } else if (location != null) {
-                wanted.put(field, location);
+            } else {
+                wanted.put(field, sources(field));
             }
         }
-        if (wanted.isEmpty()) {
+        List<Location> locations = wanted.values().stream()
+                .flatMap(List::stream)
+                .map(Source::location)
+                .filter(Objects::nonNull)
+                .toList();
+        if (locations.isEmpty()) {
             body.validate();
-            return;
         }
-        Map<Location, Value> found = body.find(wanted.values());
-        wanted.forEach((field, location) -> {
-            Value value = found.get(location);
-            if (value != null && transformer != null && body instanceof TreeBody) {
-                put(field, transformer.read(event.getKey(), field, shaped(field, value)));
-            } else if (value != null) {
-                put(field, FieldTypes.read(event.getKey(), field, shaped(field, value)));
+        Map<Location, Value> inBody = locations.isEmpty() ? Map.of() : body.find(locations);
+        otherNames = body.otherNames();
+        wanted.forEach((field, sources) -> read(field, sources, inBody, transformer));
+    }
+
+    /** Reads a field from the first of its sources that has a value, or else from the first that is empty. */
+    private void read(
+            EventPayload field,
+            List<Source> sources,
+            Map<Location, Value> inBody,
+            @Nullable ValueTransformer transformer) {
+        Source chosen = null;
+        Value value = null;
+        for (Source source : sources) {
+            Value there = source.value(attributes, inBody);
+            if (there != null && (value == null || isBetter(there, value))) {
+                chosen = source;
+                value = there;
             }
-        });
+        }
+        if (chosen == null || value == null) {
+            return;
+        } else if (value.kind() == Kind.NULL) {
+            nulls.add(field.getName());
+        }
+        Location location = chosen.location();
+        if (location == null) {
+            put(asHeader(field), FieldTypes.read(event.getKey(), field, shaped(field, value)));
+        } else {
+            foundAt.put(field.getName(), location);
+            put(field, convert(field, shaped(field, value), location, transformer));
+        }
+    }
+
+    private static boolean isBetter(Value later, Value earlier) {
+        return earlier.kind() == Kind.NULL || (earlier.isEmpty() && !later.isEmpty());
+    }
+
+    private @Nullable Object convert(
+            EventPayload field, Value value, Location location, @Nullable ValueTransformer transformer) {
+        try {
+            return transformer != null && body instanceof TreeBody
+                    ? transformer.read(event.getKey(), field, value)
+                    : FieldTypes.read(event.getKey(), field, value);
+        } catch (UnreadableException e) {
+            String why = FieldTypes.isNumber(field.getType()) && body instanceof JsonBody json
+                    ? DebeziumValues.whyNoNumber(value, location, json)
+                    : null;
+            throw why == null ? e : new UnreadableException(e.getMessage() + ". " + why);
+        }
+    }
+
+    private List<Source> sources(EventPayload field) {
+        return mapping.sources(field, body instanceof RawBody);
     }
 
     private Value shaped(EventPayload field, Value value) {
@@ -159,7 +221,7 @@ public final class PayloadReader {
      * @return cause and fix without values, by field; empty when there is nothing to report
      * @throws UnreadableException if the body is not an object with fields
      */
-    public Map<String, String> diagnose(Predicate<EventPayload> expected) {
+    public Map<String, FieldHint> diagnose(Predicate<EventPayload> expected) {
         Set<EventPayload> missing = new LinkedHashSet<>(missing(expected));
         if (missing.isEmpty()) {
             return Map.of();
@@ -179,8 +241,7 @@ public final class PayloadReader {
                 .toList();
         boolean noKey =
                 !event.getCorrelationParameters().isEmpty() && missing.containsAll(event.getCorrelationParameters());
-        Map<String, String> hints =
-                missingFields().describe(suspects, field -> (none || noKey) && !mapping.isList(field));
+        Map<String, FieldHint> hints = describe(suspects, field -> (none || noKey) && !mapping.isList(field));
         return ImmutableMap.copyOf(Iterables.limit(hints.entrySet(), MAX_DIAGNOSED));
     }
 
@@ -188,26 +249,73 @@ public final class PayloadReader {
      * Explains each of the selected fields that was not found, by field. A list may be empty, so it is reported only if
      * the message has something like it.
      */
-    public Map<String, String> explainMissing(Predicate<EventPayload> which) {
-        return missingFields().describe(missing(which), field -> !mapping.isList(field));
+    public Map<String, FieldHint> explainMissing(Predicate<EventPayload> which) {
+        return describe(missing(which), field -> !mapping.isList(field));
     }
 
-    private MissingFields missingFields() {
-        return new MissingFields(mapping, body, attributes.keySet(), payload.keySet());
+    private Map<String, FieldHint> describe(List<EventPayload> fields, Predicate<EventPayload> evenIfAbsent) {
+        return fields.isEmpty() ? Map.of() : search(fields).describe(evenIfAbsent);
+    }
+
+    /** Explains each of the missing fields in whose place the message has a similar name, by field. */
+    public Map<String, String> explainRenamed(List<EventPayload> missing) {
+        return missing.isEmpty() ? Map.of() : search(missing).renamed();
+    }
+
+    /** Returns a hash of the message's other names. Messages with the same one get the same {@link #explainRenamed}. */
+    public long otherNames() {
+        return otherNames + attributes.keySet().stream().mapToLong(Body::hash).sum();
+    }
+
+    /**
+     * Checks {@code mapping.required}.
+     *
+     * @param expected the fields that the message itself should have
+     * @throws UnreadableException if a required one is absent or null
+     */
+    public void checkRequired(Predicate<EventPayload> expected) {
+        List<EventPayload> lacking = event.getPayload().stream()
+                .filter(field -> mapping.required().contains(field.getName()) && expected.test(field))
+                .filter(field -> valueOf(field) == null || nulls.contains(field.getName()))
+                .limit(MAX_DIAGNOSED)
+                .toList();
+        if (lacking.isEmpty()) {
+            return;
+        }
+        MissingFields search = search(lacking);
+        List<String> problems = new ArrayList<>();
+        for (EventPayload field : lacking) {
+            String elsewhere = search.elsewhere(field, true);
+            problems.add("The required field "
+                    + (payload.containsKey(field.getName()) ? field.getName() + " is null" : search.expected(field))
+                    + (elsewhere == null ? "; fix the publisher or mapping.required" : ", but " + elsewhere));
+        }
+        throw new UnreadableException(String.join(". ", problems));
+    }
+
+    private MissingFields search(List<EventPayload> fields) {
+        return new MissingFields(fields, event.getPayload(), mapping, detected, body, attributes.keySet());
+    }
+
+    private @Nullable Object valueOf(EventPayload field) {
+        EventPayloadInstance found = payload.get(field.getName());
+        return found == null ? null : found.getValue();
     }
 
     /** Explains values that may not be what the publisher means, without quoting them. Each key deserves one warning. */
     public Map<String, String> suspectValues() {
         Map<String, String> hints = new LinkedHashMap<>();
         for (EventPayload field : event.getPayload()) {
-            EventPayloadInstance found = payload.get(field.getName());
-            SuspectValues.describe(
-                    field, found == null ? null : found.getValue(), mapping.location(field), body, hints);
+            Location location = foundAt.get(field.getName());
+            if (location == null) {
+                location = Iterables.getFirst(mapping.locations(field), null);
+            }
+            SuspectValues.describe(field, valueOf(field), location, body, hints);
         }
         return hints;
     }
 
     private boolean isOfBody(EventPayload field) {
-        return mapping.fields().containsKey(field.getName()) ? mapping.location(field) != null : !field.isNotForBody();
+        return mapping.fields().containsKey(field.getName()) ? !mapping.locations(field).isEmpty() : !field.isNotForBody();
     }
 }

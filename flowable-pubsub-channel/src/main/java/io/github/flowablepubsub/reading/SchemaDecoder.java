@@ -81,12 +81,13 @@ public record SchemaDecoder(
      * @param fieldNameOrJsonPointer a pointer from the top of the body, or a field's name, to which the mapping applies
      */
     public boolean canFill(Mapping mapping, String fieldNameOrJsonPointer) {
-        Location location = fieldNameOrJsonPointer.startsWith("/")
-                ? Location.at(fieldNameOrJsonPointer)
-                : mapping.location(new EventPayload(fieldNameOrJsonPointer, null));
-        if (location == null) {
-            return true;
-        }
+        List<Source> sources = fieldNameOrJsonPointer.startsWith("/")
+                ? List.of(Source.of(fieldNameOrJsonPointer))
+                : mapping.sources(new EventPayload(fieldNameOrJsonPointer, null), false);
+        return sources.stream().map(Source::location).anyMatch(location -> location == null || has(location));
+    }
+
+    private boolean has(Location location) {
         List<String> path = new ArrayList<>();
         for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
             path.add(rest.getMatchingProperty());

@@ -50,6 +50,7 @@ final class Selection extends TreeVisitor {
     private final Deque<List<Slot>> open = new ArrayDeque<>();
     private int skippedDepth;
     private long treeBytes;
+    private long unwantedNames;
 
     Selection(TreeSource source, Limits limits) {
         super(limits);
@@ -64,6 +65,11 @@ final class Selection extends TreeVisitor {
         }
         String child = location.child();
         return child == null ? slot : slot.children.computeIfAbsent(child, name -> new Slot());
+    }
+
+    /** See {@link Body#otherNames}. */
+    long unwantedNames() {
+        return unwantedNames;
     }
 
     @Override
@@ -110,6 +116,9 @@ final class Selection extends TreeVisitor {
             return List.of();
         }
         List<Slot> slots = open.isEmpty() ? List.of(root) : children(name);
+        if (slots.isEmpty() && name != null) {
+            unwantedNames += Body.hash(name);
+        }
         for (Slot slot : slots) {
             slot.clear(); // the last of duplicate names wins, as in Flowable
             slot.kind = kind;

@@ -1,23 +1,11 @@
 package io.github.flowablepubsub.reading;
 
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises values that fit their field's type, but may not be what the publisher means. They are delivered unchanged. */
 final class SuspectValues {
-
-    /** Base64 of up to 18 bytes, unless it is more likely a number or a word in lower case. */
-    private static final Pattern SHORT_BASE64 =
-            Pattern.compile("(?![0-9]+$|[a-z]+$)(?:[A-Za-z0-9+/]{4}){0,5}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]{2}");
-
-    /** Where Debezium puts the rows of a change. */
-    private static final List<String> ROWS = List.of("/after", "/before", "/payload/after", "/payload/before");
-
-    /** One setting fixes all decimals of a channel, so they share one hint. */
-    private static final String DECIMAL_MODE = "decimal.handling.mode";
 
     private SuspectValues() {}
 
@@ -39,31 +27,23 @@ final class SuspectValues {
                             + (body instanceof XmlBody ? ", or map the field with normalize-space()" : ""));
         } else if (location != null && body.doubts.containsKey(location)) {
             hints.put(name, name + " may be wrong: " + body.doubts.get(location));
-        } else if (location != null
-                && value != null
-                && body instanceof JsonBody json
-                && !json.hasConnectSchema()
-                && hasBase64InRow(value, location)) {
-            hints.putIfAbsent(
-                    DECIMAL_MODE,
-                    name + " may have a decimal in Base64, which can't be decoded without a schema; if so, set"
-                            + " Debezium's " + DECIMAL_MODE + " to string");
+        } else if (value != null && DebeziumValues.hasPlaceholder(value)) {
+            hints.put(
+                    name,
+                    name + " has Debezium's " + DebeziumValues.UNAVAILABLE + " in place of a large value that the update"
+                            + " has not changed; set the table's REPLICA IDENTITY to FULL");
+        } else if (location != null && value != null && body instanceof JsonBody json) {
+            if (DebeziumValues.hasInfinity(value, location, json)) {
+                hints.put(
+                        name,
+                        name + " may have what Debezium sends for infinity, which is neither a real time nor a number;"
+                                + " if so, the process must expect it");
+            } else if (DebeziumValues.mayHaveDecimal(value, location, json)) {
+                hints.putIfAbsent( // one setting fixes all decimals of a channel, so they share one hint
+                        DebeziumValues.DECIMAL_MODE,
+                        name + " may have a decimal in Base64, which can't be decoded without a schema; if so, set"
+                                + " Debezium's " + DebeziumValues.DECIMAL_MODE + " to string");
+            }
         }
-    }
-
-    private static boolean hasBase64InRow(Object value, Location location) {
-        if (location.hasStep("after") || location.hasStep("before")) {
-            return hasBase64(value);
-        }
-        return FlowableJson.isNode(value)
-                && ROWS.stream().anyMatch(row -> hasBase64(FlowableJson.at(value, Location.at(row))));
-    }
-
-    private static boolean hasBase64(@Nullable Object value) {
-        return value instanceof String text
-                ? SHORT_BASE64.matcher(text).matches()
-                : value != null
-                        && FlowableJson.isNode(value)
-                        && FlowableJson.anyText(value, SHORT_BASE64.asMatchPredicate());
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.collect.Maps;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,10 @@ class TreeBody extends Body {
     private int hashWhenBuilt;
     private long treeTokens;
     private long treeBytes;
+    private long otherNames;
+
+    /** What the last pass has found. */
+    private Map<Location, Selection.Slot> passed = Map.of();
 
     TreeBody(TreeSource source, Limits limits) {
         this(source, limits, null);
@@ -62,11 +67,10 @@ class TreeBody extends Body {
 
     @Override
     Map<Location, Value> find(Collection<Location> locations) {
-        Selection selection = new Selection(source, limits);
-        Map<Location, Selection.Slot> slots = new HashMap<>();
-        locations.forEach(location -> slots.put(location, selection.want(location)));
-        source.accept(selection);
-        top = selection.want(TOP);
+        if (top == null || !passed.keySet().containsAll(locations)) {
+            pass(locations);
+        }
+        Map<Location, Selection.Slot> slots = Maps.toMap(locations, location -> Objects.requireNonNull(passed.get(location)));
         Map<Location, Value> found = new HashMap<>();
         Map<Long, Object> unclaimed = new HashMap<>();
         slots.forEach((location, slot) -> {
@@ -79,6 +83,20 @@ class TreeBody extends Body {
             }
         });
         return isChangedByBean() ? changedByBean(whole(), locations) : found;
+    }
+
+    private void pass(Collection<Location> locations) {
+        Selection selection = new Selection(source, limits);
+        Map<Location, Selection.Slot> slots = Maps.toMap(locations, selection::want);
+        source.accept(selection);
+        top = selection.want(TOP);
+        passed = slots;
+        otherNames = selection.unwantedNames();
+    }
+
+    @Override
+    long otherNames() {
+        return otherNames;
     }
 
     final boolean isChangedByBean() {

@@ -25,6 +25,11 @@ record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<O
         return new Value(Kind.TEXT, text, () -> text);
     }
 
+    /** Returns whether this is null or blank text, which is how Protobuf and XML may write a field that is not set. */
+    boolean isEmpty() {
+        return kind == Kind.NULL || (text != null && text.isBlank());
+    }
+
     Value withNumber(Value published) {
         return new Value(kind, text, json, list, published);
     }

@@ -26,6 +26,11 @@ final class XmlBody extends Body {
     private @Nullable Document whole;
     private boolean valid;
 
+    /** The last excerpt, and the locations for which it was made. */
+    private @Nullable Document excerpt;
+
+    private Set<Location> excerpted = Set.of();
+
     XmlBody(XmlParser parser) {
         this.parser = parser;
     }
@@ -76,13 +81,13 @@ final class XmlBody extends Body {
         Set<Location> simple = locations.stream()
                 .filter(location -> XmlPath.parse(location.path()) != null)
                 .collect(Collectors.toSet());
-        Document excerpt = documentFor(simple);
-        Document forXPath = parser == null || simple.containsAll(locations) ? excerpt : parser.withoutPrefixes();
+        Document forSteps = documentFor(simple);
+        Document forXPath = parser == null || simple.containsAll(locations) ? forSteps : parser.withoutPrefixes();
         valid = true;
         XmlSelector selector = new XmlSelector();
         Map<Location, Value> found = new HashMap<>();
         for (Location location : locations) {
-            List<Node> nodes = select(simple.contains(location) ? excerpt : forXPath, location.path(), selector);
+            List<Node> nodes = select(simple.contains(location) ? forSteps : forXPath, location.path(), selector);
             String child = location.child();
             if (child != null && nodes.size() > 1) {
                 throw new UnreadableException(
@@ -122,6 +127,8 @@ final class XmlBody extends Body {
     private Document documentFor(Collection<Location> locations) {
         if (whole != null) {
             return whole;
+        } else if (excerpt != null && excerpted.containsAll(locations)) {
+            return excerpt;
         }
         List<XmlPath> paths = new ArrayList<>();
         for (Location location : locations) {
@@ -131,7 +138,14 @@ final class XmlBody extends Body {
             }
             paths.add(path.child(location.child()));
         }
-        return Objects.requireNonNull(parser).excerpt(paths);
+        excerpt = Objects.requireNonNull(parser).excerpt(paths);
+        excerpted = Set.copyOf(locations);
+        return excerpt;
+    }
+
+    @Override
+    long otherNames() {
+        return parser == null ? 0 : parser.names();
     }
 
     private static List<Node> select(Document document, String expression, XmlSelector selector) {

@@ -118,6 +118,11 @@ final class XmlExcerpt extends DefaultHandler2 {
         return document;
     }
 
+    /** Returns a hash of all names in the body. */
+    long names() {
+        return names.stream().mapToLong(Body::hash).sum();
+    }
+
     long keptTokens() {
         return keptTokens;
     }

@@ -48,6 +48,7 @@ final class XmlParser {
     private final Limits limits;
     private final boolean utf8;
     private long documentTokens;
+    private long names;
     private @Nullable Document withoutPrefixes;
 
     XmlParser(byte[] body, Map<String, String> attributes, Limits limits) {
@@ -58,6 +59,11 @@ final class XmlParser {
 
     Limits limits() {
         return limits;
+    }
+
+    /** Returns a hash of all names in the body; 0 before the first pass. */
+    long names() {
+        return names;
     }
 
     /** Returns a document with only the targets of the paths and their ancestors. */
@@ -108,8 +114,9 @@ final class XmlParser {
 
     private void load(XmlExcerpt excerpt) {
         scan(excerpt);
+        names = excerpt.names();
+        limits.checkTreeTokens(documentTokens + excerpt.keptTokens());
         documentTokens += excerpt.keptTokens();
-        limits.checkTreeTokens(documentTokens);
     }
 
     void scan(DefaultHandler2 handler) {

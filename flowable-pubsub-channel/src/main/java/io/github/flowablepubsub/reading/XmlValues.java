@@ -24,7 +24,8 @@ final class XmlValues {
         Supplier<Object> list = () -> array(nodes, where);
         if (nodes.size() == 1) {
             Value only = of(nodes.get(0), where);
-            return only.kind() == Kind.NULL ? only : new Value(only.kind(), only.text(), only.json(), list);
+            Supplier<Object> items = isEmptyElement(nodes.get(0)) ? FlowableJson::array : list;
+            return only.kind() == Kind.NULL ? only : new Value(only.kind(), only.text(), only.json(), items);
         }
         // Flowable takes the first top-level element of exactly the field's name. Other repetitions are ambiguous.
         Value exact = nodes.stream()
@@ -36,6 +37,14 @@ final class XmlValues {
             return new Value(exact.kind(), exact.text(), list, list);
         }
         return new Value(Kind.ELEMENTS, null, list, list);
+    }
+
+    /** Recognises {@code <lines/>}, which is how a list without items is written. */
+    private static boolean isEmptyElement(Node node) {
+        return node instanceof Element
+                && XmlPath.children(node).isEmpty()
+                && XmlPath.attributes(node).isEmpty()
+                && !hasOwnText(node);
     }
 
     /** Returns why the nodes may not be the items of a list that the channel means; null if nothing suggests that. */

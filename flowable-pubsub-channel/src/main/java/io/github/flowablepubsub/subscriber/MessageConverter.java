@@ -90,10 +90,13 @@ final class MessageConverter {
         KeyReader.Result read =
                 received.keys().read(channel, incoming, received.message().getOrderingKey());
         InboxContent content = InboxContent.of(incoming.body(), incoming.attributes());
-        if (isDirect(channel) && read.reading() instanceof ReadResult.Unreadable unreadable) {
-            return read.row(channel.id(), incoming, content, Reason.UNREADABLE, unreadable.error());
+        if (!(read.reading() instanceof ReadResult.Unreadable unreadable)) {
+            return row(channel, incoming, read, content, null);
         }
-        return row(channel, incoming, read, content, null);
+        // With the note, the delivery reads the keys again: the message may be readable by then, and must be deduplicated.
+        return isDirect(channel)
+                ? read.row(channel.id(), incoming, content, Reason.UNREADABLE, unreadable.error())
+                : row(channel, incoming, read, content, "Stored without all of its keys");
     }
 
     /**

@@ -45,7 +45,7 @@ class GeneratedFilesTest {
                     "common",
                     "key|channelType|type|subscription|eventKeyAttribute|channelEventKeyDetection.fixedValue"
                             + "|policy.(buffer.timeToLive|deduplication.key|expectWithin)|mapping.fields.NAME"),
-            new Topic("detection", "channelEvent.*|correlation.*"),
+            new Topic("detection", "eventFilter.*|channelEvent.*|correlation.*"),
             new Topic("format", "deserializerType|mapping.*|schema.*|consumer.limits.*"),
             new Topic("policy", "policy.*"),
             new Topic("connection", "subscriptions|connection.*|consumer.*"),
@@ -98,6 +98,8 @@ class GeneratedFilesTest {
             String path = prefix + property.getName();
             if (PropertyCheck.isSection(property.getType())) {
                 rows.putAll(rows(path + ".", property.getType()));
+            } else if (isListOfSections(property)) {
+                rows.putAll(rows(path + "[].", PropertyCheck.elementType(property)));
             } else if (property.getType() == Map.class) {
                 rows.put(path + (isByEvent(property) ? ".KEY" : ".NAME"), property);
             } else {
@@ -108,13 +110,19 @@ class GeneratedFilesTest {
     }
 
     private static boolean isByEvent(RecordComponent property) {
-        return property.getType() == Map.class && PropertyCheck.mapValues(property) != String.class;
+        return property.getType() == Map.class && PropertyCheck.isSection(PropertyCheck.elementType(property));
+    }
+
+    private static boolean isListOfSections(RecordComponent property) {
+        return property.getType() == List.class && PropertyCheck.isSection(PropertyCheck.elementType(property));
     }
 
     /** The short form of what an error message says is allowed. */
     private static String type(RecordComponent property) {
         if (isByEvent(property)) {
             return "object";
+        } else if (property.getType() == Map.class && PropertyCheck.elementType(property) == List.class) {
+            return "string, or list of strings";
         }
         return PropertyCheck.allowed(property)
                 .replaceFirst(
@@ -264,6 +272,14 @@ class GeneratedFilesTest {
         return schema;
     }
 
+    private static ObjectNode text() {
+        return MAPPER.createObjectNode().put("type", "string");
+    }
+
+    private static ObjectNode listOf(ObjectNode items) {
+        return MAPPER.createObjectNode().put("type", "array").put("minItems", 1).set("items", items);
+    }
+
     private static ObjectNode value(String path, RecordComponent property) {
         Class<?> type = property.getType();
         ObjectNode schema = MAPPER.createObjectNode();
@@ -278,19 +294,30 @@ class GeneratedFilesTest {
             return section(path + ".", type, Set.of());
         }
         if (type == Map.class) {
-            Class<?> values = PropertyCheck.mapValues(property);
-            ObjectNode each = values == String.class
-                    ? MAPPER.createObjectNode().put("type", "string")
-                    : section(path.replace("events", ""), values, PropertyCheck.ofAnEvent(values));
+            Class<?> values = PropertyCheck.elementType(property);
+            ObjectNode each = MAPPER.createObjectNode();
+            if (values == String.class) {
+                each.put("type", "string");
+            } else if (values == List.class) {
+                each.putArray("anyOf").add(text()).add(listOf(text()));
+            } else {
+                each = section(path.replace("events", ""), values, PropertyCheck.ofAnEvent(values));
+            }
             return schema.put("type", "object").set("additionalProperties", each);
         }
         List<String> words = PropertyCheck.words(property);
         if (type == Object.class) {
             return schema;
         }
+        if (isListOfSections(property)) {
+            return listOf(section(path + ".", PropertyCheck.elementType(property), Set.of()));
+        }
+        if (type == List.class && property.getAnnotation(Property.class).text() == Property.Text.FREE) {
+            schema.putArray("type").add("string").add("integer").add("boolean");
+            return listOf(schema);
+        }
         if (type == List.class) {
-            schema.put("type", "array").put("minItems", 1).withObject("/items").put("type", "string");
-            return schema;
+            return listOf(text());
         }
         if (words.size() == 1) { // by which Flowable finds the plugin, before there are placeholders
             return schema.put("const", words.get(0));

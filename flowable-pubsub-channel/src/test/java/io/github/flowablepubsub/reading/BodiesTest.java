@@ -60,7 +60,7 @@ class BodiesTest {
             a::full | 'root': '/d' | [1] | {a=[1]}
             a: b: | `` | {'a': 1.0, 'b': [1]} | {a=1.0, b=[1]}
             a:integer | `` | {'a': ''} | {a=null}
-            a:string | 'root': '/d' | {'d': 'e30='} | mapping.root /d is a text
+            a:string | 'root': '/d' | {'d': 'e30='} | mapping.root /d is text
             a:string | 'root': '/d' | 42 | The body is a number
             a:json b:json c:json d:json | 'lists': ['a', 'b', 'c', 'd'] | {'a': [1], 'b': {'x': 1}, 'c': null} | {a=[1], b=[{'x':1}], c=[], d=[]}
             a:json b:json | 'lists': ['a'], 'events': {'EVENT': {'lists': ['b']}} | {'a': 1.10, 'b': 'x'} | {a=[1.10], b=['x']}

@@ -25,8 +25,8 @@ class ReadingCostTest {
             Body body, int fields, Mapping mapping, ValueTransformer transformer) {
         EventModel event = new EventModel();
         IntStream.range(0, fields).forEach(i -> event.addPayload("f" + i, "json"));
-        PayloadReader reader = new PayloadReader(event, mapping, body, Map.of());
-        reader.readBody(field -> true, transformer);
+        PayloadReader reader = new PayloadReader(event, mapping, List.of(), body, Map.of());
+        reader.read(field -> true, transformer);
         return reader.payload();
     }
 
@@ -60,7 +60,7 @@ class ReadingCostTest {
     void overlappingFieldsShareNoMutableNode() {
         Body body = new TreeBody(JsonSource.of("{\"a\": {\"b\": [1]}}"), Limits.NONE);
         List<EventPayloadInstance> fields =
-                read(body, 3, new Mapping("", Map.of("f0", "/a", "f1", "/a/b", "f2", "/a/b"), Set.of()), null);
+                read(body, 3, new Mapping("", Map.of("f0", List.of("/a"), "f1", List.of("/a/b"), "f2", List.of("/a/b")), Set.of(), Set.of()), null);
 
         FlowableJson.add(fields.get(1).getValue(), null, FlowableJson.array());
         assertThat(fields)
@@ -70,7 +70,7 @@ class ReadingCostTest {
 
     private static int comparisonsForAbsentFields(int members) {
         AtomicInteger reads = new AtomicInteger();
-        FieldSearch search = new FieldSearch(List.of("x"));
+        FieldSearch search = new FieldSearch(List.of("x"), Set.of());
         for (int i = 0; i < 30; i++) {
             List<String> steps = List.of("parent" + i, "x");
             search.expect(new AbstractList<>() {

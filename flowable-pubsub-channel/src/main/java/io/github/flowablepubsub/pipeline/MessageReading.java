@@ -1,0 +1,368 @@
+package io.github.flowablepubsub.pipeline;
+
+import com.google.common.base.Joiner;
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.Body;
+import io.github.flowablepubsub.reading.CloudEvents;
+import io.github.flowablepubsub.reading.Decoder;
+import io.github.flowablepubsub.reading.EventFilter;
+import io.github.flowablepubsub.reading.FieldHint;
+import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.FlowableJson;
+import io.github.flowablepubsub.reading.JsonVariables;
+import io.github.flowablepubsub.reading.Limits;
+import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.PayloadReader;
+import io.github.flowablepubsub.reading.SchemaDecoder;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.flowable.eventregistry.api.EventRegistryEvent;
+import org.flowable.eventregistry.api.InboundEventFilter;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.impl.payload.HeadersPayloadExtractor;
+import org.flowable.eventregistry.impl.pipeline.DefaultInboundEventProcessingPipeline;
+import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one message through the steps of Flowable's inbound pipeline. The pipeline's own {@code run} would query the
+ * database for each message, and read invalid numbers as 0.
+ */
+final class MessageReading {
+
+    /** What all readings share. */
+    record Context(EventDefinitions definitions, DelegateExpressions beans, SchemaRevisions revisions) {}
+
+    private final EventDefinitions definitions;
+    private final DelegateExpressions beans;
+    private final SchemaRevisions revisions;
+    private final RegisteredChannel channel;
+    private final ChannelConfig config;
+    private final ChannelWarnings warn;
+    private final Incoming message;
+
+    /** Whether a claim check has fetched the body. */
+    private final boolean fetched;
+
+    /** Null until the body is opened. */
+    private @Nullable Detection opened;
+
+    /** Whether no filter can drop the message any more. */
+    private boolean accepted;
+
+    MessageReading(
+            Context context, RegisteredChannel channel, ChannelWarnings warn, Incoming message, boolean fetched) {
+        this.definitions = context.definitions();
+        this.beans = context.beans();
+        this.revisions = context.revisions();
+        this.channel = channel;
+        this.config = channel.config();
+        this.warn = warn;
+        this.message = message;
+        this.fetched = fetched;
+    }
+
+    /**
+     * Reads the message. See {@link MessageReader#read} for what it throws.
+     *
+     * @param filter whether to apply {@code eventFilter}
+     * @param retained gets the event key if the filter bean passes the message; null not to ask that bean
+     */
+    ReadResult run(boolean filter, @Nullable Consumer<String> retained) {
+        try {
+            if (config.pipelineDelegateExpression() == null
+                    && channel.pipeline() instanceof DefaultInboundEventProcessingPipeline<?>) {
+                return readInSteps(
+                        filter && !config.eventFilter().isEmpty(),
+                        config.eventFilterDelegateExpression() == null ? null : retained);
+            }
+            return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), null);
+        } catch (RuntimeException | StackOverflowError e) {
+            ReadResult.Unreadable unreadable = ReadFailures.unreadable(e);
+            return accepted ? withKeys(unreadable) : unreadable;
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the pipeline's beans take Object: the parsed body in the channel's format
+    private DefaultInboundEventProcessingPipeline<Object> pipeline() {
+        return (DefaultInboundEventProcessingPipeline<Object>) channel.pipeline();
+    }
+
+    private ReadResult readInSteps(boolean filter, @Nullable Consumer<String> retained) {
+        accepted = !filter && retained == null;
+        String named = Detection.keyWithoutBody(config, message.attributes());
+        Detection detection = open(named);
+        String failed = filter ? applyFilter(detection, named) : null;
+        if (failed != null) {
+            return new ReadResult.Filtered(failed);
+        }
+        accepted = retained == null;
+
+        String key = detection.eventKey();
+        SchemaDecoder protobuf = channel.options().format() == BodyFormat.PROTOBUF ? channel.schema() : null;
+        if (protobuf != null && protobuf.events().containsKey(key) && !key.equals(named)) {
+            detection = open(key);
+        }
+        if (retained != null) {
+            if (!isRetainedByBean(detection, key)) {
+                return new ReadResult.Filtered();
+            }
+            retained.accept(key);
+            accepted = true;
+        }
+
+        String tenantId = detection.tenantId();
+        EventDefinitions.Known definition = definitions.find(key, tenantId);
+        if (definition == null) {
+            detection.body().validate();
+            return new ReadResult.UnknownEvent(key, Strings.nullToEmpty(tenantId));
+        }
+        if (protobuf != null) {
+            warn.protobuf.checkMessageType(channel, protobuf, message, key);
+        }
+        return readEvent(detection, definition, tenantId);
+    }
+
+    /** Returns the condition of {@code eventFilter} that the message fails; null if it passes. */
+    private @Nullable String applyFilter(Detection detection, @Nullable String namedEvent) {
+        List<EventFilter.Condition> conditions = config.eventFilter().stream()
+                .map(condition -> new EventFilter.Condition(condition.path(), condition.in()))
+                .toList();
+        // What is read next shares the filter's pass over the body: the event key and the tenant, or else the fields.
+        List<Location> next = detection.locations();
+        if (next.isEmpty() && namedEvent != null && !detection.asksBeanForTenant()) {
+            next = ifReadable(() -> definitions.find(namedEvent, detection.tenantId())).stream()
+                    .flatMap(definition -> definition.model().getPayload().stream())
+                    .flatMap(field -> config.mapping(namedEvent).locations(field).stream())
+                    .toList();
+        }
+        return new EventFilter(conditions, detection.body(), message.attributes())
+                .rejection(detection.isBinaryModeOfEnvelope(), next);
+    }
+
+    private boolean isRetainedByBean(Detection detection, String eventKey) {
+        detection.body().validate();
+        @SuppressWarnings("unchecked")
+        InboundEventFilter<Object> filter = beans.find(
+                config.key(), Objects.requireNonNull(config.eventFilterDelegateExpression()), InboundEventFilter.class);
+        return filter.retain(eventKey, detection.message());
+    }
+
+    private ReadResult readEvent(Detection detection, EventDefinitions.Known definition, @Nullable String tenantId) {
+        String key = definition.model().getKey();
+        PayloadReader fields =
+                readFields(detection, mapping(detection, definition), definition.model(), definition, tenantId);
+        JsonVariables.requireExact(fields.payload(), beans.registry());
+        if (detection.body().hasOnlyDefaults()) {
+            warn.protobuf.checkDefaults(channel, message, key, fields.payload(), fetched);
+        }
+        Predicate<EventPayload> expected = this::isExpected;
+        boolean filledByBean = isFilledByBean(fields);
+        Map<String, FieldHint> missing = filledByBean ? Map.of() : fields.diagnose(expected);
+        fields.checkRequired(expected);
+        Map<String, String> suspect = fields.suspectValues();
+        warn.missingFields(channel, definition, message.messageId(), missing);
+        warn.suspectValues(channel, message, suspect);
+        String hint = Strings.emptyToNull(Joiner.on(". ").join(Iterables.concat(missing.values(), suspect.values())));
+
+        ReadResult reading = events(pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId)), hint);
+        if (reading instanceof ReadResult.Events read) {
+            warn.checkOptions(channel, definition, read.events().get(0));
+            warn.emptyFields(channel, message, fields, expected.and(config.mapping(key)::names), reading);
+            if (!filledByBean) {
+                warn.renamedFields(channel, definition, message, fields, expected);
+            }
+        }
+        return reading;
+    }
+
+    /**
+     * Opens the body, in which the event key and the tenant are then detected.
+     *
+     * @param eventKey selects the event's own Protobuf message type; null for the channel's
+     */
+    private Detection open(@Nullable String eventKey) {
+        LazyEvent event = new LazyEvent(message);
+        opened = detection(
+                event,
+                config.deserializerDelegateExpression() == null
+                        ? decode(eventKey)
+                        : Body.deserialized(pipeline().deserialize(event.getBody())));
+        return opened;
+    }
+
+    private Detection detection(LazyEvent event, Body body) {
+        return new Detection(
+                config,
+                channel.options().format(),
+                pipeline(),
+                event.withPayload(body, channel.model()),
+                body,
+                message.body().length == 0);
+    }
+
+    private Body decode(@Nullable String eventKey) {
+        Decoder decoder = channel.model()
+                .decoder(() -> switch (channel.options().format()) {
+                    case XML -> Decoder.xml();
+                    case RAW -> Decoder.raw();
+                    default -> Decoder.json(pipeline()::deserialize);
+                });
+        if (decoder instanceof SchemaDecoder schema) {
+            decoder = revisions.decoder(
+                    channel, eventKey == null ? schema : schema.ofEvent(eventKey), message.attributes());
+        }
+        Limits limits = config.readingLimits();
+        // Lift the token limits for a fetched body: it may exceed Pub/Sub's size, and the claim check decides how much
+        // it fetches.
+        return decoder.open(message.body(), message.attributes(), fetched ? limits.withAnyTokens() : limits);
+    }
+
+    private Mapping mapping(Detection detection, EventDefinitions.Known definition) {
+        Mapping configured = config.mapping(definition.model().getKey());
+        return detection.isBinaryModeOfEnvelope()
+                ? CloudEvents.inBinaryMode(configured, definition.model(), detection.body())
+                : configured;
+    }
+
+    /**
+     * Reads fields from the attributes, then from the body, and the rest with the application's extractors.
+     *
+     * @param event has the fields of the definition that are to be read
+     */
+    private PayloadReader readFields(
+            Detection source,
+            Mapping mapping,
+            EventModel event,
+            EventDefinitions.Known definition,
+            @Nullable String tenantId) {
+        boolean channelExtractor = config.payloadExtractorDelegateExpression() != null;
+        boolean extractors = channelExtractor || (hasEngineExtractor() && source.format() != BodyFormat.RAW);
+        Predicate<EventPayload> readHere =
+                field -> !extractors || mapping.moves(field) || FieldTypes.isStandard(field.getType());
+        PayloadReader fields = new PayloadReader(event, mapping, source.sources(), source.body(), message.attributes());
+        fields.readHeaders(readHere);
+        fields.read(
+                channelExtractor ? mapping::moves : readHere,
+                FlowableJson.transformer(beans.registry(), definition.parentDeploymentId(), tenantId));
+        if (extractors) {
+            EventModel rest = withOnly(event, fields.missing(field -> channelExtractor || !mapping.moves(field)));
+            if (!rest.getPayload().isEmpty()) {
+                FlowableJson.extract(pipeline(), rest, source.message(), definition.parentDeploymentId(), tenantId)
+                        .forEach(fields::add);
+            }
+        }
+        return fields;
+    }
+
+    private static EventModel withOnly(EventModel event, List<EventPayload> fields) {
+        EventModel part = new EventModel();
+        part.setKey(event.getKey());
+        fields.forEach(part::addPayload);
+        return part;
+    }
+
+    private boolean hasEngineExtractor() {
+        Map<String, ?> byType = beans.registry().getInboundEventPayloadExtractorsByChannelType();
+        return beans.registry().getDefaultInboundEventPayloadExtractor().getClass() != HeadersPayloadExtractor.class
+                || (byType != null && byType.containsKey(PubSubInboundChannelModel.TYPE));
+    }
+
+    private boolean isFilledByBean(PayloadReader fields) {
+        // A transformer with the full payload may fill the fields, for example by splitting an array.
+        boolean transformed = config.eventTransformerDelegateExpression() != null
+                && fields.payload().stream()
+                        .anyMatch(field -> field.getEventPayloadDefinition().isFullPayload());
+        return transformed || config.payloadExtractorDelegateExpression() != null;
+    }
+
+    /** Returns whether the message itself should have a field. The reference of a claim check has only the keys. */
+    private boolean isExpected(EventPayload field) {
+        boolean reference = config.claimCheckDelegateExpression() != null && !fetched;
+        return !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter());
+    }
+
+    private ReadResult events(Collection<EventRegistryEvent> events, @Nullable String hint) {
+        if (events.isEmpty()) {
+            return new ReadResult.Filtered();
+        }
+        warn.checkDeduplicationAttribute(channel, message);
+        MetadataFields metadata = new MetadataFields(definitions, config, message);
+        return new ReadResult.Events(
+                events.stream()
+                        .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
+                        .toList(),
+                hint);
+    }
+
+    /** Adds whatever of event, tenant and keys can be read, so that the message is found and ordered with its key. */
+    private ReadResult.Unreadable withKeys(ReadResult.Unreadable unreadable) {
+        Detection bodyless = detection(new LazyEvent(message), Body.unopened());
+        Detection detection = opened == null ? bodyless : opened;
+        String key = ifReadable(detection::eventKey).orElse(null);
+        String tenantId = ifReadable(() -> Strings.nullToEmpty(detection.tenantId())).orElse(null);
+        if (key == null) {
+            return new ReadResult.Unreadable(unreadable.error(), Strings.nullToEmpty(tenantId), null);
+        }
+        // Without its tenant, a key could be that of another tenant's instance.
+        EventDefinitions.Known definition = tenantId == null
+                ? null
+                : ifReadable(() -> definitions.find(key, tenantId)).orElse(null);
+        List<EventPayloadInstance> keys = new ArrayList<>();
+        if (definition != null) {
+            // Protobuf's defaults are no keys.
+            boolean hasValues = ifReadable(() -> !detection.body().hasOnlyDefaults()).orElse(false);
+            for (EventPayload field : definition.model().getCorrelationParameters()) {
+                readAlone(field, hasValues ? detection : bodyless, definition, tenantId)
+                        .or(() -> readAlone(field, bodyless, definition, tenantId).filter(
+                                found -> found.getEventPayloadDefinition().isHeader()))
+                        .ifPresent(keys::add);
+            }
+        }
+        EventInstance event = new EventInstanceImpl(key, keys, Strings.nullToEmpty(tenantId));
+        MetadataFields metadata = new MetadataFields(definitions, config, message);
+        return new ReadResult.Unreadable(
+                unreadable.error(),
+                Strings.nullToEmpty(tenantId),
+                definition == null ? event : ifReadable(() -> metadata.addTo(event)).orElse(event));
+    }
+
+    /** Reads one field, so that no other value of the message can make it fail. */
+    private Optional<EventPayloadInstance> readAlone(
+            EventPayload field, Detection source, EventDefinitions.Known definition, @Nullable String tenantId) {
+        Mapping mapping = ifReadable(() -> mapping(source, definition))
+                .orElseGet(() -> config.mapping(definition.model().getKey()));
+        EventModel alone = withOnly(definition.model(), List.of(field));
+        return ifReadable(() -> readFields(source, mapping, alone, definition, tenantId)).stream()
+                .flatMap(fields -> fields.payload().stream())
+                .filter(found -> found.getDefinitionName().equals(field.getName()))
+                .findFirst();
+    }
+
+    /** Runs a step whose failure is either known already, or reported when the step is really due. */
+    private static <T> Optional<T> ifReadable(Supplier<@Nullable T> step) {
+        try {
+            return Optional.ofNullable(step.get());
+        } catch (RuntimeException | StackOverflowError e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Recognises values that Debezium sends in place of what the column holds. */
+final class DebeziumValues {
+
+    static final String DECIMAL_MODE = "decimal.handling.mode";
+    static final String UNAVAILABLE = "__debezium_unavailable_value";
+
+    /** The placeholder as text, and in Base64 for a binary column. */
+    private static final Set<String> PLACEHOLDERS = Set.of(UNAVAILABLE, "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==");
+
+    /** The numbers that stand for PostgreSQL's infinite timestamps. */
+    private static final Set<String> INFINITE_NUMBERS = Set.of("9223372036825200000", "-9223372036832400000");
+
+    /** The word, or the date that such a number is decoded to. */
+    private static final Pattern INFINITE_TEXT = Pattern.compile("(?i)-?infinity|[-+]\\d{6,}-\\d\\d-\\d\\d(T.*)?");
+
+    /** Base64 of up to 18 bytes, unless it is more likely a number or a word in lower case. */
+    private static final Pattern SHORT_BASE64 =
+            Pattern.compile("(?![0-9]+$|[a-z]+$)(?:[A-Za-z0-9+/]{4}){0,5}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]{2}");
+
+    /** Where Debezium puts the rows of a change. */
+    private static final List<String> ROWS = List.of("/after", "/before", "/payload/after", "/payload/before");
+
+    private DebeziumValues() {}
+
+    /** Returns whether a field's value has the placeholder for a column that an update has not changed. */
+    static boolean hasPlaceholder(Object value) {
+        return hasText(value, PLACEHOLDERS::contains);
+    }
+
+    static boolean hasInfinity(Object value, Location location, JsonBody body) {
+        Predicate<String> infinite = INFINITE_TEXT.asMatchPredicate();
+        if ((value instanceof Long || value instanceof String) && INFINITE_NUMBERS.contains(value.toString())) {
+            return true;
+        }
+        return body.hasConnectSchema() ? hasText(value, infinite) : hasTextInRow(value, location, infinite);
+    }
+
+    static boolean mayHaveDecimal(Object value, Location location, JsonBody body) {
+        return !body.hasConnectSchema() && hasTextInRow(value, location, SHORT_BASE64.asMatchPredicate());
+    }
+
+    /** Returns what to add to the error of a number field whose value is no number; null if it is not Debezium's. */
+    static @Nullable String whyNoNumber(Value value, Location location, JsonBody body) {
+        String text = value.text();
+        if (text != null && hasPlaceholder(text)) {
+            return "The text is Debezium's " + UNAVAILABLE;
+        }
+        // A flattened change has no row, so only its padding shows that the text is Base64.
+        boolean decimal = value.kind() == Kind.TEXT && text != null
+                ? SHORT_BASE64.matcher(text).matches() && (isInRow(location) || text.endsWith("="))
+                : value.kind() == Kind.OBJECT && FlowableJson.at(value.json().get(), Location.at("/scale")) != null;
+        return decimal && !body.hasConnectSchema()
+                ? "It may be a decimal in Base64, which can't be decoded without a schema; if so, set Debezium's "
+                        + DECIMAL_MODE + " to string"
+                : null;
+    }
+
+    private static boolean isInRow(Location location) {
+        return location.hasStep("after") || location.hasStep("before");
+    }
+
+    private static boolean hasTextInRow(Object value, Location location, Predicate<String> matches) {
+        if (isInRow(location)) {
+            return hasText(value, matches);
+        }
+        return FlowableJson.isNode(value)
+                && ROWS.stream().anyMatch(row -> hasText(FlowableJson.at(value, Location.at(row)), matches));
+    }
+
+    private static boolean hasText(@Nullable Object value, Predicate<String> matches) {
+        return value instanceof String text
+                ? matches.test(text)
+                : value != null && FlowableJson.isNode(value) && FlowableJson.anyText(value, matches);
+    }
+}
