@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the edit would be refused, or the new message would be parked or filtered; otherwise null
  * @param correlationKey the message's correlation key; null if it has none, or can't be read
  * @param events the events in the message; empty if it can't be read, or is filtered
- * @param warning says that the edit may take the message from one business object to another, or removes its
- *     key; null if it keeps its key, or only corrects the spelling of a key that has no instance
+ * @param warning for an edit, says that it may take the message from one business object to another, unless it only
+ *     corrects the spelling of a key that has no instance. For a new message, names fields that are missing, renamed or
+ *     suspect. Null if there is nothing to report
  */
 public record EditPreview(
         @Nullable String problem, @Nullable String correlationKey, List<Event> events, @Nullable String warning) {

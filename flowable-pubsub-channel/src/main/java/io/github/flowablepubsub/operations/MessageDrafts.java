@@ -13,10 +13,12 @@ import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.reading.JsonMessageWriter;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.Source;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,8 +59,8 @@ record MessageDrafts(EventDefinitions definitions) {
         }
 
         JsonMessageWriter message = new JsonMessageWriter();
-        Mapping mapping =
-                config.mapping() == null ? Mapping.NONE : config.mapping().of(event);
+        meetFilter(message, config);
+        Mapping mapping = config.mapping(event);
         List<MessageDraft.Field> fields = new ArrayList<>();
         for (EventPayload field : enterable(config, model, values)) {
             String value = Strings.emptyToNull(values.getOrDefault(field.getName(), keyValue(config, awaited, field)));
@@ -126,6 +128,15 @@ record MessageDrafts(EventDefinitions definitions) {
         return config.correlation() == null
                 ? awaited.values().get(field.getName())
                 : Iterables.getFirst(awaited.values().values(), null);
+    }
+
+    /** Writes what {@code eventFilter} asks for, outer paths first. The values of fields replace it. */
+    private static void meetFilter(JsonMessageWriter message, ChannelConfig config) {
+        config.eventFilter().stream()
+                .sorted(Comparator.comparing(ChannelConfig.FilterCondition::path))
+                .forEach(condition -> message.text(
+                        Source.of(condition.path()),
+                        condition.in() == null ? "" : condition.in().get(0)));
     }
 
     private static void writeEventAndTenant(

@@ -21,6 +21,7 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +58,8 @@ public final class MessageEditor {
 
     private record Refused(String problem) implements Checked {}
 
-    private record Accepted(RegisteredChannel channel, ReadResult.Events reading, NewMessage message)
+    private record Accepted(
+            RegisteredChannel channel, ReadResult.Events reading, NewMessage message, List<String> warnings)
             implements Checked {}
 
     /** Previews an edit of a row. */
@@ -68,7 +70,11 @@ public final class MessageEditor {
     /** Previews a message that was never published. */
     EditPreview preview(InboxSession session, RegisteredChannel channel, InboxContent content) {
         Incoming message = content.incoming(PREVIEW_ID, null, session.inbox().now());
-        return preview(read(channel, message, content, null, "message"), this::whyParked);
+        Checked checked = read(channel, message, content, null, "message");
+        EditPreview preview = preview(checked, this::whyParked);
+        return checked instanceof Accepted read && preview.problem() == null && !read.warnings().isEmpty()
+                ? preview.withWarning(String.join(". ", read.warnings()))
+                : preview;
     }
 
     private EditPreview preview(Checked checked, Function<Accepted, @Nullable String> problem) {
@@ -185,14 +191,15 @@ public final class MessageEditor {
             return new Refused("The " + noun + " is larger than Pub/Sub's limit of 10 MB");
         }
         reader.refresh();
+        List<String> warnings = new ArrayList<>();
         KeyReader.Result read;
         try {
-            read = new KeyReader(reader, eventKey).read(channel, message, Strings.nullToEmpty(message.orderingKey()));
+            read = new KeyReader(reader.reportingTo(warnings::add), eventKey).read(channel, message, Strings.nullToEmpty(message.orderingKey()));
         } catch (SchemaUnavailableException e) {
             return new Refused("The " + noun + " can't be read now. " + e.getMessage());
         }
         if (read.reading() instanceof ReadResult.Events events) {
-            return new Accepted(channel, events, read.row(channel.id(), message, content, null, null));
+            return new Accepted(channel, events, read.row(channel.id(), message, content, null, null), warnings);
         } else if (read.reading() instanceof ReadResult.Unreadable unreadable) {
             return new Refused("The " + noun + " can't be read. "
                     + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
@@ -200,6 +207,7 @@ public final class MessageEditor {
         } else if (read.reading() instanceof ReadResult.UnknownEvent unknown) {
             return new Refused("No event definition has the key " + Texts.printable(unknown.eventKey()));
         }
-        return new Refused("The channel's filter would drop the " + noun);
+        String condition = ((ReadResult.Filtered) read.reading()).condition();
+        return new Refused("The channel's filter would drop the " + noun + (condition == null ? "" : ": " + condition));
     }
 }

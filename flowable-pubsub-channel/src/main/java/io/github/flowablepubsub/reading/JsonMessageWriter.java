@@ -32,12 +32,19 @@ public final class JsonMessageWriter {
      * @throws IllegalArgumentException if the text of a {@code json} field is not JSON
      */
     public void field(Mapping mapping, EventPayload field, String text) {
-        String attribute = mapping.attribute(field, false);
-        Location location = mapping.location(field);
-        if (attribute != null) {
-            attribute(attribute, text);
-        } else if (location != null) {
-            put(location, typed(field, text));
+        Source first = mapping.sources(field, false).get(0);
+        if (first.location() == null) {
+            text(first, text);
+        } else {
+            put(first.location(), typed(field, text));
+        }
+    }
+
+    public void text(Source source, String text) {
+        if (source.attribute() != null) {
+            attribute(source.attribute(), text);
+        } else if (source.location() != null) {
+            text(source.location(), text);
         }
     }
 

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.server.MessagePreview;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,33 @@ class PreviewTest {
         assertThat(preview(body("paid", "twice", "")).problem()).contains("parked as AMBIGUOUS");
         assertThat(preview("{\"type\": \"paid\", \"auftrag_id\": \"A-1\"}").problem())
                 .contains("parked as NO_CORRELATION_VALUE", "/auftrag_id exists");
+    }
+
+    @Test
+    void namesARenamedField_andLeavesItsOneWarningToARealMessage() {
+        String renamed = "{\"type\": \"paid\", \"auftragId\": \"A-2\", \"freeText\": \"x\"}";
+
+        assertThat(List.of(preview(renamed), preview(renamed)))
+                .allSatisfy(preview -> assertThat(preview.warning()).contains("/freeText exists"));
+        assertThat(lab.log.all()).noneMatch(line -> line.contains("/freeText exists"));
+    }
+
+    @Test
+    void theTestKitShowsTheSame() {
+        lab.start("A-3");
+
+        MessagePreview preview = MessagePreview.preview(lab.node.engine, "orders", body("paid", "A-3", "x"), Map.of());
+
+        assertThat(preview.correlationKey()).isEqualTo("A-3");
+        assertThat(preview.events()).singleElement().satisfies(event -> {
+            assertThat(event.key()).isEqualTo("paid");
+            assertThat(event.fields()).containsEntry("text", "x");
+            assertThat(event.receivers()).containsExactly("paid");
+        });
+        assertThat(MessagePreview.preview(lab.node.engine, "orders", "{", Map.of()).problem())
+                .contains("not valid JSON");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MessagePreview.preview(lab.node.engine, "order", "{}", Map.of()));
     }
 
     @Test

@@ -96,6 +96,57 @@ class ReadingCostTest {
         assertThat(comparisonsForAbsentFields(1000)).isEqualTo(comparisonsForAbsentFields(10));
     }
 
+    @Test
+    void filterPathsAndRequiredFieldsShareOnePass() {
+        AtomicInteger passes = new AtomicInteger();
+        Body body = new TreeBody(
+                visitor -> {
+                    passes.incrementAndGet();
+                    JsonSource.of("{\"kind\": {}, \"b\": 1}").accept(visitor);
+                },
+                Limits.NONE);
+        EventModel event = new EventModel();
+        Mapping mapping = new Mapping("", Map.of("f", List.of("/a", "/b")), Set.of(), Set.of("f"));
+        List<Location> next = mapping.locations(event.addPayload("f", "long"));
+        PayloadReader reader = new PayloadReader(event, mapping, List.of(), body, Map.of());
+
+        assertThat(new EventFilter(List.of(new EventFilter.Condition("/kind", null)), body, Map.of())
+                        .rejection(false, next))
+                .isNull();
+        reader.read(field -> true, null);
+        reader.checkRequired(field -> true);
+
+        assertThat(passes).hasValue(1);
+    }
+
+    private static long bytesAllocatedForAbsent(int fields) {
+        EventModel event = new EventModel();
+        IntStream.range(0, fields).forEach(i -> event.addPayload("declared" + letters(i), "string"));
+        String json = IntStream.range(0, fields)
+                .mapToObj(i -> "\"strangers" + letters(i) + "\": 1")
+                .collect(Collectors.joining(",", "{", "}"));
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = thread.getCurrentThreadAllocatedBytes();
+        PayloadReader reader = new PayloadReader(
+                event, Mapping.NONE, List.of(), new TreeBody(JsonSource.of(json), Limits.NONE), Map.of());
+        reader.read(field -> true, null);
+        assertThat(reader.diagnose(field -> true)).isNotEmpty();
+        assertThat(reader.explainRenamed(reader.missing(field -> true))).isEmpty();
+        return thread.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    private static String letters(int number) {
+        return "%03d".formatted(number).chars().mapToObj(digit -> Character.toString(digit - '0' + 'a')).collect(Collectors.joining());
+    }
+
+    /** Comparing two names allocates, so the bytes count the comparisons. */
+    @Test
+    void absentFieldsAreNotComparedWithEachUnknownMember() {
+        assertThat(bytesAllocatedForAbsent(10)).isPositive(); // loads the classes
+
+        assertThat(bytesAllocatedForAbsent(1000)).isLessThan(15 * bytesAllocatedForAbsent(100));
+    }
+
     private static long bytesAllocatedForXml(int fields) {
         String xml = IntStream.range(0, 100)
                 .mapToObj(i -> ("<p:f" + i + ">1</p:f" + i + ">").repeat(i == 0 ? 5000 : 1))
