@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.server.MessagePreview;
+import io.github.flowablepubsub.server.TestInbox;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -76,19 +77,20 @@ class PreviewTest {
     @Test
     void theTestKitShowsTheSame() {
         lab.start("A-3");
+        TestInbox kit = new TestInbox(lab.server, lab.node.engine.getProcessEngineConfiguration().getDataSource());
 
-        MessagePreview preview = MessagePreview.preview(lab.node.engine, "orders", body("paid", "A-3", "x"), Map.of());
+        MessagePreview preview = kit.preview("orders", body("paid", "A-3", "x"), Map.of());
 
         assertThat(preview.correlationKey()).isEqualTo("A-3");
         assertThat(preview.events()).singleElement().satisfies(event -> {
             assertThat(event.key()).isEqualTo("paid");
             assertThat(event.fields()).containsEntry("text", "x");
-            assertThat(event.receivers()).containsExactly("paid");
+            assertThat(event.receivers()).extracting(MessagePreview.Receiver::activity).containsExactly("paid");
         });
-        assertThat(MessagePreview.preview(lab.node.engine, "orders", "{", Map.of()).problem())
+        assertThat(kit.preview("orders", "{", Map.of()).problem())
                 .contains("not valid JSON");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> MessagePreview.preview(lab.node.engine, "order", "{}", Map.of()));
+                .isThrownBy(() -> kit.preview("order", "{}", Map.of()));
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.server;
 
-import java.lang.reflect.InvocationTargetException;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.flowable.engine.ProcessEngine;
 
@@ -15,9 +13,6 @@ import org.flowable.engine.ProcessEngine;
  */
 public final class ModelAssertions {
 
-    /** Named as text, because the plugin's own tests depend on this module, which therefore can't depend on the plugin. */
-    private static final String RUNTIME = "io.github.flowablepubsub.engine.PubSubRuntime";
-
     private ModelAssertions() {}
 
     /**
@@ -28,32 +23,11 @@ public final class ModelAssertions {
      * @throws IllegalStateException if the engine runs without the plugin, or its definitions can't be read
      */
     public static void assertNoFindings(ProcessEngine engine) {
-        List<?> findings = (List<?>) call(call(runtime(engine), "inbox"), "checkModels");
+        List<?> findings = new PluginCalls(engine).checkModels();
         if (!findings.isEmpty()) {
             throw new AssertionError(findings.stream()
                     .map(Object::toString)
                     .collect(Collectors.joining("\n - ", "The deployed models do not fit together:\n - ", "")));
-        }
-    }
-
-    private static Object runtime(ProcessEngine engine) {
-        return Objects.requireNonNullElse(
-                        engine.getProcessEngineConfiguration().getEngineLifecycleListeners(), List.of())
-                .stream()
-                .filter(listener -> listener.getClass().getName().equals(RUNTIME))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("Engine " + engine.getName()
-                        + " runs without the Pub/Sub plugin. Add flowable-pubsub-channel, and leave it enabled"));
-    }
-
-    private static Object call(Object target, String method) {
-        try {
-            return target.getClass().getMethod(method).invoke(target);
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException("The model check failed", e.getCause());
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "flowable-pubsub-test needs flowable-pubsub-channel of the same version", e);
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.server;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -116,6 +118,24 @@ public final class TestInbox {
         if (!busy.isEmpty()) {
             throw new AssertionError("Still busy after " + timeout + ":\n - " + String.join("\n - ", busy));
         }
+    }
+
+    /**
+     * Shows how a channel would read a message, and who would receive it now. Publishes, stores and triggers nothing.
+     *
+     * @param channelKey the key of an inbound channel. If several tenants have it, the one without a tenant is meant
+     * @throws IllegalArgumentException if there is no such channel
+     * @throws IllegalStateException if no engine with the plugin uses this view's data source
+     */
+    public MessagePreview preview(String channelKey, byte[] body, Map<String, String> attributes) {
+        TestEngine found = engine.get()
+                .orElseThrow(() -> new IllegalStateException("No running process engine has this inbox's data source"));
+        return new PluginCalls(found.engine()).preview(channelKey, body, attributes);
+    }
+
+    /** Previews a message whose body is text in UTF-8; see {@link #preview(String, byte[], Map)}. */
+    public MessagePreview preview(String channelKey, String body, Map<String, String> attributes) {
+        return preview(channelKey, body.getBytes(StandardCharsets.UTF_8), attributes);
     }
 
     private MessageOutcome waitFor(String messageId, String what, Predicate<MessageOutcome> condition) {
