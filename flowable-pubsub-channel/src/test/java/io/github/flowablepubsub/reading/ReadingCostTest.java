@@ -107,7 +107,8 @@ class ReadingCostTest {
                 Limits.NONE);
         EventModel event = new EventModel();
         Mapping mapping = new Mapping("", Map.of("f", List.of("/a", "/b")), Set.of(), Set.of("f"));
-        List<Location> next = mapping.locations(event.addPayload("f", "long"));
+        event.addPayload("f", "long");
+        List<Location> next = mapping.locations(event.getPayload("f"));
         PayloadReader reader = new PayloadReader(event, mapping, List.of(), body, Map.of());
 
         assertThat(new EventFilter(List.of(new EventFilter.Condition("/kind", null)), body, Map.of())

@@ -1,0 +1,150 @@
+package io.github.flowablepubsub.operations;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.Models;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** What operators do after a publisher's change, from the parked message to its delivery. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PublisherIncidentTest {
+
+    private static final int RENAMED = 200;
+
+    private final BillingLab lab = new BillingLab();
+
+    @BeforeAll
+    void deployProcess() {
+        lab.node.deployEvents(
+                Map.of(
+                        "settled.event",
+                        """
+                        {"key": "settled", "payload": [
+                          {"name": "orderId", "type": "string", "correlationParameter": true},
+                          {"name": "amount", "type": "long"}]}
+                        """));
+        lab.node.deployProcess(Models.chain(
+                "settlement", Models.catchEvent("settled", "settled").replace("auftragId", "orderId")));
+    }
+
+    @AfterAll
+    void close() {
+        lab.close();
+    }
+
+    /** Runs the recipe of {@code docs/operations.md}. */
+    @Test
+    void oneDeploymentAndOneBulkRetryDeliverMessagesWithARenamedKey() throws IOException {
+        String manual = Files.readString(Path.of("../docs/operations.md"));
+        lab.channel("orderUpdates", "{}");
+        for (int i = 0; i < RENAMED; i++) {
+            start("R-" + i);
+            publish("orderUpdates", "'order_id': 'R-" + i + "'");
+        }
+        deliverCorrect("before");
+        soon().until(() -> lab.inbox.rows("STATE_ = 'PARKED' and CHANNEL_KEY_ = 'orderUpdates'").size() == RENAMED);
+        String error = lab.inbox.rows("REASON_ = 'NO_CORRELATION_VALUE'").get(0).error();
+        assertThat(error).contains(snippet(manual, "text: renamed-key"));
+
+        deploy("orderUpdates", "{}", snippet(manual, "json: renamed-key"));
+        deliverCorrect("between");
+        assertThat(snippet(manual, "sh: renamed-key")).contains("/retry", "orderUpdates", "NO_CORRELATION_VALUE");
+        lab.operator.retryAll(
+                InboxFilter.PARKED.withChannel("orderUpdates").withReason(Reason.NO_CORRELATION_VALUE), "erika");
+        deliverCorrect("after");
+
+        soon().until(() -> lab.done("orderUpdates") == RENAMED + 3);
+        assertThat(lab.node.engine.getRuntimeService().createProcessInstanceQuery().variableValueLike("orderId", "R-%").count())
+                .isZero();
+    }
+
+    @Test
+    void aMessageWithABadValueIsFoundByItsKey_andHoldsBackItsSuccessor() {
+        lab.channel("waiting", "{'parking': {'laterMessages': 'wait'}}");
+        start("W-1");
+
+        InboxMessage bad = lab.message(publish("waiting", "'orderId': 'W-1', 'amount': '1.200,50 EUR'"), "PARKED");
+        InboxMessage next = lab.message(publish("waiting", "'orderId': 'W-1', 'amount': 1"), "WAITING");
+
+        assertThat(bad.correlationKey()).isEqualTo("W-1");
+        assertThat(next.heldBack()).isTrue();
+        lab.operator.discard(bad.seen(), "erika", "sent again");
+        lab.message(next.messageId(), "DONE");
+    }
+
+    @Test
+    void aMessageThatBecomesReadableBeforeItsDeliveryIsDeduplicated() {
+        String policy = "{'deduplication': {'key': 'correlationKey'}}";
+        ChannelId channel = lab.channel("paused", policy);
+        lab.operator.pause(channel, ChannelPause.Scope.DELIVERY, "erika", "repair");
+        String fields = "'orderId': 'P-1', 'amount': 'twelve', 'cents': 1200";
+        String first = publish("paused", fields);
+        lab.message(first, "OPEN");
+        String copy = publish("paused", fields);
+        lab.message(copy, "OPEN");
+
+        deploy("paused", policy, "'mapping': {'fields': {'amount': '/cents'}}");
+        lab.operator.resume(channel, "erika", null);
+
+        lab.message(first, "WAITING");
+        assertThat(lab.message(copy, "DISCARDED").error()).contains("Duplicate of message " + first);
+    }
+
+    @Test
+    void aRetryDiscardsWhatANewFilterRejects() {
+        lab.channel("shared", "{}");
+        InboxMessage foreign = lab.message(publish("shared", "'budget': 1"), "PARKED");
+
+        deploy("shared", "{}", "'eventFilter': [{'path': '/orderId'}]");
+        lab.operator.retry(foreign.seen(), "erika");
+
+        assertThat(lab.message(foreign.messageId(), "DISCARDED").reason()).isEqualTo("FILTERED");
+    }
+
+    private void deliverCorrect(String order) {
+        start(order);
+        lab.message(publish("orderUpdates", "'orderId': '" + order + "'"), "DONE");
+    }
+
+    private void start(String order) {
+        lab.node.engine.getRuntimeService().startProcessInstanceByKey("settlement", Map.of("orderId", order));
+    }
+
+    private String publish(String topic, String fields) {
+        return lab.server.publish(topic, ("{'type': 'settled', " + fields + "}").replace('\'', '"'));
+    }
+
+    /** Deploys a channel again, and waits until the node uses the new file. */
+    private void deploy(String key, String policy, String option) {
+        long streams = lab.stats(key).streamsOpened();
+        String more = ", 'consumer': {'maxOutstandingMessages': 500}, " + option;
+        String file = Models.channel(key, key + "-sub", policy, "{'jsonField': 'type'}", more);
+        lab.node.deployEvents(Map.of(key + ".channel", file.replace('\'', '"')));
+        soon().until(() -> lab.stats(key).streamsOpened() > streams);
+    }
+
+    private static String snippet(String page, String marker) {
+        return Pattern.compile("<!-- " + marker + " -->\\s*```\\w*\n(.*?)```", Pattern.DOTALL)
+                .matcher(page)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1)
+                .strip();
+    }
+}
