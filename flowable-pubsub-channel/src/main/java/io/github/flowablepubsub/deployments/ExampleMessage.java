@@ -5,7 +5,9 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.modelcheck.EventFile;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.Source;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -20,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record ExampleMessage(String eventKey, Map<String, String> attributes, @Nullable String body) {
 
-    private static final String ATTRIBUTE = "attribute:";
-
     static ExampleMessage of(ChannelConfig channel, EventFile event) {
         String key = event.origin().key();
         boolean xml = channel.deserializerType().equals("xml");
@@ -29,15 +29,14 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         Map<String, String> attributes = new LinkedHashMap<>();
         Map<Location, Object> body = new LinkedHashMap<>();
 
-        Mapping mapping =
-                channel.mapping() == null ? Mapping.NONE : channel.mapping().of(key);
+        Mapping mapping = channel.mapping(key);
         for (EventPayload field : event.model().getPayload()) {
             if (field.isFullPayload() || channel.isMetadata(field.getName())) {
                 continue;
             }
-            String path = mapping.fields().get(field.getName());
-            if (path != null) {
-                put(path, value(field), attributes, body);
+            List<String> paths = mapping.fields().get(field.getName());
+            if (paths != null) {
+                put(paths.get(0), value(field), attributes, body);
             } else if (field.isHeader() || raw) {
                 attributes.put(field.getName(), value(field).toString());
             } else {
@@ -55,15 +54,31 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         if (tenantPath != null && !event.origin().tenantId().isEmpty()) {
             put(tenantPath, event.origin().tenantId(), attributes, body);
         }
+        for (ChannelConfig.FilterCondition condition : channel.eventFilter()) {
+            if (condition.in() != null) {
+                put(condition.path(), condition.in().get(0), attributes, body);
+            } else if (!has(condition.path(), attributes, body)) {
+                put(condition.path(), "text", attributes, body);
+            }
+        }
         return new ExampleMessage(key, attributes, isReadByBean(channel) ? null : write(channel, body));
     }
 
     private static void put(String path, Object value, Map<String, String> attributes, Map<Location, Object> body) {
-        if (path.startsWith(ATTRIBUTE)) {
-            attributes.put(path.substring(ATTRIBUTE.length()), value.toString());
+        Source source = Source.of(path);
+        if (source.attribute() != null) {
+            attributes.put(source.attribute(), value.toString());
         } else {
             body.put(Location.at(path), value);
         }
+    }
+
+    /** Returns whether the message has a value at or below a path. */
+    private static boolean has(String path, Map<String, String> attributes, Map<Location, Object> body) {
+        return attributes.containsKey(Source.of(path).attribute())
+                || body.keySet().stream()
+                        .map(at -> at.path() + (at.child() == null ? "/" : "/" + at.child() + "/"))
+                        .anyMatch(written -> written.startsWith(path + "/"));
     }
 
     private static Object value(EventPayload field) {
