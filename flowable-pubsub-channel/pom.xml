@@ -14,6 +14,9 @@
     <module.name>io.github.flowablepubsub</module.name>
     <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
     <groups>any() | none()</groups>
+    <!-- Gradle takes the highest version that anyone asks for, also over the app's BOM. So ask for the lowest that works. -->
+    <jackson.lowest>2.15.4</jackson.lowest>
+    <gson.lowest>2.10.1</gson.lowest>
   </properties>
 
   <dependencies>
@@ -25,23 +28,17 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Every Flowable brings it, and only the app knows which version fits its logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- Reads channel files. Flowable 7.2 has it, too; beside Flowable 8 it lives with Jackson 3, which has the same annotations. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- Declared so that it is nearer than the older one of Flowable 8, which lacks annotations that jackson-databind loads. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <version>${jackson.lowest}</version>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
@@ -51,6 +48,7 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <version>${gson.lowest}</version>
     </dependency>
     <!-- Only for channels with deserializerType avro. -->
     <dependency>
@@ -290,6 +288,36 @@
   </build>
 
   <profiles>
+    <!--
+      Maven keeps the versions of the app's BOM. Without a BOM it takes the nearest declaration, so the lowest versions
+      would downgrade Flowable's Jackson, and break Jackson 3. Maven therefore gets current versions, also in this build.
+      Gradle ignores a profile that is activated by the JDK.
+    -->
+    <profile>
+      <id>resolved-by-maven</id>
+      <activation>
+        <jdk>[1,)</jdk>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+        </dependency>
+        <!-- Declared so that it is nearer than the older one of Flowable 8, which lacks annotations that jackson-databind loads. -->
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-annotations</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-core</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>com.google.code.gson</groupId>
+          <artifactId>gson</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Benchmarks, see docs/benchmarks.md. What they compare with is resolved under this profile only. -->
     <profile>
       <id>bench</id>

@@ -27,9 +27,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Every Flowable brings it, and only the app knows which version fits its logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- The app brings its own lines of Flowable and Spring Boot: provided. -->
     <dependency>
