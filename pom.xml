@@ -45,10 +45,10 @@
     <module.name>io.github.flowablepubsub.sample</module.name>
 
     <flowable.version>8.0.0</flowable.version>
-    <spring-boot.version>4.0.7</spring-boot.version>
+    <spring-boot.version>4.0.10</spring-boot.version>
     <!-- The lines that the version-specific classes of the starter compile against, whatever the profile. -->
-    <spring-boot-3.version>3.5.7</spring-boot-3.version>
-    <spring-boot-4.version>4.0.7</spring-boot-4.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <pubsub.version>1.160.0</pubsub.version>
     <!-- The one that the Pub/Sub client brings. -->
     <guava.version>33.6.0-jre</guava.version>
@@ -683,7 +683,7 @@
       <id>flowable-7</id>
       <properties>
         <flowable.version>7.2.0</flowable.version>
-        <spring-boot.version>3.5.7</spring-boot.version>
+        <spring-boot.version>3.5.16</spring-boot.version>
         <flowable.starter>flowable-spring-boot-starter</flowable.starter>
         <other-line.health>org.springframework.boot:spring-boot-health</other-line.health>
         <other-line.app-engine>none:none</other-line.app-engine>

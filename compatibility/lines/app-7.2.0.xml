@@ -11,6 +11,6 @@
 
   <properties>
     <flowable.version>7.2.0</flowable.version>
-    <spring-boot.version>3.4.10</spring-boot.version>
+    <spring-boot.version>3.4.13</spring-boot.version>
   </properties>
 </project>

@@ -32,7 +32,7 @@
     <failIfNoTests>true</failIfNoTests>
     <flowable-pubsub.version>0.1.0-SNAPSHOT</flowable-pubsub.version>
     <flowable.version>7.2.0</flowable.version>
-    <spring-boot.version>3.4.10</spring-boot.version>
+    <spring-boot.version>3.4.13</spring-boot.version>
     <h2.version>2.2.224</h2.version>
     <flowable.starter>flowable-spring-boot-starter</flowable.starter>
     <plugin.artifact>flowable-pubsub-starter</plugin.artifact>

@@ -22,7 +22,7 @@
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>4.0.7</version>
+        <version>4.0.10</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
