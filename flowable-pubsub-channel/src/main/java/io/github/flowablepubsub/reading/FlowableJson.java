@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.version.FlowableVersion;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
@@ -31,7 +32,7 @@ public final class FlowableJson {
 
     private static final Class<?> NODE =
             method(StringToJsonDeserializer.class, "deserialize", Object.class).getReturnType();
-    private static final boolean JACKSON_3 = NODE.getName().startsWith("tools.");
+    private static final boolean JACKSON_3 = FlowableVersion.usesJackson3();
     /** The deepest tree that the engine's Jackson writes and reads by default. */
     static final int MAX_DEPTH = JACKSON_3 ? 500 : 1000;
 
@@ -177,9 +178,9 @@ public final class FlowableJson {
             FlowableEventInfo<?> message,
             @Nullable String parentDeploymentId,
             @Nullable String tenantId) {
-        Object extracted = EXTRACT.getParameterCount() == 2
-                ? call(EXTRACT, pipeline, event, message)
-                : call(EXTRACT, pipeline, event, message, parentDeploymentId, tenantId);
+        Object extracted = FlowableVersion.hasPayloadTransformers()
+                ? call(EXTRACT, pipeline, event, message, parentDeploymentId, tenantId)
+                : call(EXTRACT, pipeline, event, message);
         if (extracted instanceof Collection<?> fields) {
             return fields.stream().map(EventPayloadInstance.class::cast).toList();
         }
@@ -189,7 +190,7 @@ public final class FlowableJson {
     /** Returns the application's {@code JsonPayloadValueTransformer}; null if it has none, as always on Flowable 7. */
     public static @Nullable ValueTransformer transformer(
             EventRegistryEngineConfiguration registry, @Nullable String parentDeploymentId, @Nullable String tenantId) {
-        Object custom = JACKSON_3 ? call(Flowable8.GET_TRANSFORMER, registry) : null;
+        Object custom = FlowableVersion.hasPayloadTransformers() ? call(Flowable8.GET_TRANSFORMER, registry) : null;
         if (custom == null || custom.getClass() == Flowable8.DEFAULT_TRANSFORMER.getClass()) {
             return null;
         }

@@ -46,6 +46,16 @@ public final class FlowableVersion {
         return isAtLeast(7, 0, 1);
     }
 
+    /** Returns whether the engine's JSON trees are those of Jackson 3, and not of Jackson 2. */
+    public static boolean usesJackson3() {
+        return isAtLeast(8, 0, 0);
+    }
+
+    /** Returns whether Flowable has {@code JsonPayloadValueTransformer}, and passes its arguments to the extractors. */
+    public static boolean hasPayloadTransformers() {
+        return isAtLeast(8, 0, 0);
+    }
+
     static boolean hasAdditionalSchemaManagers() {
         return isAtLeast(7, 1, 0);
     }
