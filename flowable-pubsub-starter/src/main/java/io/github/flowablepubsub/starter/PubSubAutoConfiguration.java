@@ -11,10 +11,13 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.flowable.app.spring.SpringAppEngineConfiguration;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
 import org.flowable.spring.boot.condition.ConditionalOnEventRegistry;
@@ -100,16 +103,21 @@ public class PubSubAutoConfiguration {
         return LocalMode.start(properties.embedded(), new AppConnection(properties, context).configuredProject());
     }
 
-    /** Hooks the plugin into the process engine. */
-    @Bean
-    EngineConfigurationConfigurer<SpringProcessEngineConfiguration> pubSubProcessEngineConfigurer(
-            PubSubEngineConfigurator configurator) {
-        return engine -> engine.addConfigurator(configurator);
+    /** Hooks the plugin into the process engine of Flowable's starter, which an app with its own engine may lack. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(EngineConfigurationConfigurer.class)
+    static class AutoConfiguredEngine {
+
+        @Bean
+        EngineConfigurationConfigurer<SpringProcessEngineConfiguration> pubSubProcessEngineConfigurer(
+                PubSubEngineConfigurator configurator) {
+            return engine -> engine.addConfigurator(configurator);
+        }
     }
 
     /** Hooks the plugin into the app engine, which, if present, owns the schema and the event registry. */
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(SpringAppEngineConfiguration.class)
+    @ConditionalOnClass({SpringAppEngineConfiguration.class, EngineConfigurationConfigurer.class})
     static class AppEngine {
 
         @Bean
@@ -134,9 +142,17 @@ public class PubSubAutoConfiguration {
 
     /** Keeps an application that only works on messages from exiting. */
     @Bean
-    KeepAlive pubSubKeepAlive(PubSubProperties properties, ObjectProvider<EventRepositoryService> repository) {
+    KeepAlive pubSubKeepAlive(PubSubProperties properties, ProcessEngine engine) {
         return new KeepAlive(
-                properties.subscriber().enabled() || properties.relay().enabled(), repository::getObject);
+                properties.subscriber().enabled() || properties.relay().enabled(), () -> eventRepository(engine));
+    }
+
+    /** Asks the engine, because only Flowable's starter makes this service a bean. */
+    private static EventRepositoryService eventRepository(ProcessEngine engine) {
+        var registry = (EventRegistryEngineConfiguration) engine.getProcessEngineConfiguration()
+                .getEngineConfigurations()
+                .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
+        return Objects.requireNonNull(registry).getEventRepositoryService();
     }
 
     /** Combines classifiers into one that returns the first non-null result. */

@@ -25,7 +25,7 @@ import org.springframework.core.env.Environment;
             "org.flowable.spring.boot.ProcessEngineAutoConfiguration",
             "org.flowable.spring.boot.app.AppEngineAutoConfiguration"
         })
-@ConditionalOnClass({ProcessEngine.class, SpringProcessEngineConfiguration.class})
+@ConditionalOnClass({ProcessEngine.class, SpringProcessEngineConfiguration.class, EngineConfigurationConfigurer.class})
 @ConditionalOnMissingBean(PubSubLifecycle.class)
 public class PubSubDisabledAutoConfiguration {
 
