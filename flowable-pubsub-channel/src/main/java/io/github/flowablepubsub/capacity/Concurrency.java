@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.capacity;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Setting;
 import java.util.OptionalInt;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -38,9 +39,9 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
         int connections = connections(pool);
         if (threads > connections) {
             log.warn(
-                    "flowable.pubsub.relay.threads is {}, but the connection pool has {} connections. Only {} messages"
+                    Setting.RELAY_THREADS + " is {}, but the connection pool has {} connections. Only {} messages"
                             + " are delivered at once, so that the application keeps connections. Enlarge the pool, or"
-                            + " remove the property",
+                            + " remove the setting",
                     threads,
                     pool.getAsInt(),
                     connections);
@@ -55,8 +56,8 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
         int most = (int) Math.max(1, Math.min(MOST_WORKERS, 2L * pool.orElse(ASSUMED_POOL) / 3));
         if (pool.isEmpty()) {
             log.info(
-                    "The size of connection pool {} is unknown, so up to {} messages are delivered at once. Set"
-                            + " flowable.pubsub.relay.threads for more",
+                    "The size of connection pool {} is unknown, so up to {} messages are delivered at once. Use"
+                            + " " + Setting.RELAY_THREADS + " for more",
                     source.getClass().getName(),
                     most);
         }

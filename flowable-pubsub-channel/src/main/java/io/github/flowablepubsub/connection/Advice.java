@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.connection;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.version.Libraries;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,9 @@ public final class Advice {
 
     /** Returns advice for failures that their code alone would misjudge, or null. */
     private static @Nullable String forAnyCall(Status status) {
+        if (status.getCause() != null && Libraries.areCauseOf(status.getCause())) {
+            return Libraries.adviceForClient();
+        }
         String description = String.valueOf(status.getDescription());
         // gRPC may report a failed token refresh as UNAVAILABLE.
         if (status.getCode() == Status.Code.UNAUTHENTICATED || description.startsWith("Credentials failed")) {

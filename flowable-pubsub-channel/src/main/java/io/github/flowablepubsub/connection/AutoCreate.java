@@ -9,6 +9,7 @@ import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.SubscriptionName;
 import com.google.pubsub.v1.Topic;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Setting;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public final class AutoCreate {
         this.topics = topics;
         if (requested && !enabled) {
             log.warn(
-                    "flowable.pubsub.auto-create.enabled has no effect without an emulator. Create topics and subscriptions as docs/deployment.md describes");
+                    "{} has no effect without an emulator. Create topics and subscriptions as docs/deployment.md describes", Setting.AUTO_CREATE);
         }
     }
 

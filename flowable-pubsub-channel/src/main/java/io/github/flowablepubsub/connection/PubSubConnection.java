@@ -16,10 +16,9 @@ import com.google.cloud.pubsub.v1.SubscriptionAdminClient;
 import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminSettings;
-import com.google.cloud.pubsub.v1.stub.GrpcSubscriberStub;
 import com.google.cloud.pubsub.v1.stub.SubscriberStubSettings;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
-import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Setting;
 import io.grpc.ClientInterceptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -183,15 +182,15 @@ public record PubSubConnection(
         String fullName = fullName(subscription);
         if (!fullName.startsWith("projects/")) {
             throw new IllegalStateException("Subscription " + subscription + " is a short name and no project is known."
-                    + " Set flowable.pubsub.project-id (or GOOGLE_CLOUD_PROJECT), or write projects/P/subscriptions/"
+                    + " Set it with " + Setting.PROJECT + " (or GOOGLE_CLOUD_PROJECT), or write projects/P/subscriptions/"
                     + subscription + " in the channel.");
         }
-        Client.require();
+        ClientCheck.require();
         Subscriber.Builder builder = Subscriber.newBuilder(fullName, receiver)
                 .setParallelPullCount(settings.parallelPullCount())
                 .setFlowControlSettings(flowControl(settings))
                 .setMaxAckExtensionPeriodDuration(settings.maxAckExtension());
-        if (Client.HAS_SHUTDOWN_SETTINGS) {
+        if (Subscriber.class.getResource("SubscriberShutdownSettings.class") != null) {
             ShutdownTimeout.set(builder, stop);
         }
         return builder;
@@ -242,7 +241,7 @@ public record PubSubConnection(
 
     /** Returns a gRPC transport with keep-alive, and the limits that the client library uses for its subscribers. */
     private InstantiatingGrpcChannelProvider.Builder transport() {
-        Client.require();
+        ClientCheck.require();
         InstantiatingGrpcChannelProvider.Builder transport =
                 SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
                         .setMaxInboundMessageSize(MAX_INBOUND_BYTES)
@@ -262,32 +261,5 @@ public record PubSubConnection(
         return credentials != null
                 ? credentials
                 : SubscriptionAdminSettings.defaultCredentialsProviderBuilder().build();
-    }
-
-    /**
-     * Loads the client library and remembers a linkage failure, because the JVM reports the cause only the first time.
-     */
-    private static final class Client {
-
-        static final @Nullable String FAILURE = load();
-        static final boolean HAS_SHUTDOWN_SETTINGS =
-                Subscriber.class.getResource("SubscriberShutdownSettings.class") != null;
-
-        static void require() {
-            if (FAILURE != null) {
-                throw new IllegalStateException(
-                        "Import Google's BOM (com.google.cloud:libraries-bom), the app's libraries don't"
-                                + " fit its client: " + FAILURE);
-            }
-        }
-
-        private static @Nullable String load() {
-            try {
-                Class.forName(GrpcSubscriberStub.class.getName());
-                return null;
-            } catch (ClassNotFoundException | LinkageError e) {
-                return Causes.root(e).toString();
-            }
-        }
     }
 }

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.Setting;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,7 +134,7 @@ public final class RunningDeliveries {
         private static final long serialVersionUID = 1L;
 
         DeliveryTimeoutException(Duration timeout) {
-            super("The delivery exceeded flowable.pubsub.relay.delivery-timeout of " + DurationText.of(timeout));
+            super("The delivery exceeded " + Setting.DELIVERY_TIMEOUT + " of " + DurationText.of(timeout));
             setLogged(false);
         }
     }
@@ -228,7 +229,7 @@ public final class RunningDeliveries {
                     .collect(Collectors.joining());
             log.warn(
                     "Delivery stuck for more than {} at activity {} ({}). Later messages of its key wait. Make the step"
-                            + " asynchronous, or set flowable.pubsub.relay.delivery-timeout. Thread {}:{}",
+                            + " asynchronous, or use " + Setting.DELIVERY_TIMEOUT + ". Thread {}:{}",
                     stuckAfter,
                     Texts.printable(activity),
                     row.describe(),

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.modelcheck.ModelRules;
 import io.github.flowablepubsub.modelcheck.Problem;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Setting;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -162,7 +163,7 @@ public final class ModelCheck {
     }
 
     static String describe(ModelFinding finding) {
-        return finding + " If it is intended, add " + finding.ignoreEntry() + " to flowable.pubsub.model-check.ignore.";
+        return finding + " If it is intended, add " + finding.ignoreEntry() + " to " + Setting.MODEL_CHECK_IGNORE + ".";
     }
 
     /** Returns the errors and hints that were reported and still hold as of the last check. Never blocks. */

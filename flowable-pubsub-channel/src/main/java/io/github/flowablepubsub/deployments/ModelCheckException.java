@@ -2,6 +2,7 @@ package io.github.flowablepubsub.deployments;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.support.Setting;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
@@ -14,7 +15,7 @@ public final class ModelCheckException extends FlowableException {
 
     /** The first line of the report. */
     public static final String SUMMARY =
-            "The deployed models do not fit together, and flowable.pubsub.model-check.mode is fail:";
+            "The deployed models do not fit together, and " + Setting.MODEL_CHECK_MODE + " is fail:";
 
     /** The last line of the report. */
     public static final String NOTE =

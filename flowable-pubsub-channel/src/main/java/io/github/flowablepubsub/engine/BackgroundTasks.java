@@ -48,7 +48,7 @@ final class BackgroundTasks {
         this.scheduler = scheduler;
     }
 
-    void start(Components node, ChannelRefresh channels) {
+    void start(Components node, ChannelRefresh channels, SetupWarnings warnings) {
         PubSubSettings settings = node.settings;
         Duration sweep = settings.sweepInterval;
         Duration wholePass = sweep.multipliedBy(Relay.SWEEPS_PER_WHOLE_PASS);
@@ -75,6 +75,7 @@ final class BackgroundTasks {
         every(wholePass, "read the deployed channels", channels::refresh);
         every(wholePass, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(wholePass, "summarize the log", node.delivery.reporter()::summarize);
+        every(wholePass, wholePass, "check the async executor", warnings::checkExecutor);
 
         if (settings.modelCheckMode != ModelCheckMode.OFF) {
             every(ModelCheck.TICK, "check the models after a deployment", node.modelCheck::checkIfDue);
@@ -135,6 +136,10 @@ final class BackgroundTasks {
 
     /** Runs the work at once, and then with this pause between two runs. A failure is logged. */
     private void every(Duration pause, String what, Runnable work) {
+        every(Duration.ZERO, pause, what, work);
+    }
+
+    private void every(Duration firstDelay, Duration pause, String what, Runnable work) {
         Runnable logging = () -> {
             try {
                 work.run();
@@ -145,6 +150,6 @@ final class BackgroundTasks {
             }
         };
         scheduled.add(scheduler.scheduleWithFixedDelay(
-                Threads.surviving(logging), 0, pause.toMillis(), TimeUnit.MILLISECONDS));
+                Threads.surviving(logging), firstDelay.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 }

@@ -23,6 +23,7 @@ final class ChannelRefresh {
 
     private final Components node;
     private final EventRegistryEngineConfiguration registry;
+    private final SetupWarnings warnings;
     private final BooleanSupplier running;
 
     /** Whether a channel may have been undeployed since the last warning. */
@@ -31,9 +32,10 @@ final class ChannelRefresh {
     /** Whether a retry is scheduled. All failed refreshes share one. */
     private final AtomicBoolean retryPending = new AtomicBoolean();
 
-    ChannelRefresh(Components node, EventRegistryEngineConfiguration registry, BooleanSupplier running) {
+    ChannelRefresh(Components node, EventRegistryEngineConfiguration registry, SetupWarnings warnings, BooleanSupplier running) {
         this.node = node;
         this.registry = registry;
+        this.warnings = warnings;
         this.running = running;
     }
 
@@ -68,6 +70,7 @@ final class ChannelRefresh {
             if (node.channels.reconcile(registry)) {
                 undeployed = true;
             }
+            warnings.checkChannels(node.channels);
             if (undeployed) {
                 warnAboutLeftMessages();
                 undeployed = false;

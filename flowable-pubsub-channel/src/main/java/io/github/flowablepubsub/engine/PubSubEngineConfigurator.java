@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.DefinitionFiles;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubChannelModelProcessor;
 import io.github.flowablepubsub.channel.PubSubChannelValidator;
+import io.github.flowablepubsub.connection.ClientCheck;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.correlation.AvailableListeners;
 import io.github.flowablepubsub.correlation.MigrationListener;
@@ -22,7 +23,7 @@ import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.RollbackOnError;
 import io.github.flowablepubsub.version.FlowableVersion;
-import io.github.flowablepubsub.version.JsonLibraries;
+import io.github.flowablepubsub.version.Libraries;
 import io.github.flowablepubsub.version.SchemaManagers;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,7 +102,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     }
 
     private PubSubEngineConfigurator(PubSubSettings settings, boolean enabled) {
-        JsonLibraries.requireSupported();
+        Libraries.requireSupported(enabled);
         this.enabled = enabled;
         this.settings = settings;
         this.channelFiles = new ChannelConfigReader(settings.placeholders, settings.channelDefaults);
@@ -152,7 +153,8 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     /**
      * Registers the channel type and the plugin's schema. Called by Flowable while it builds an engine.
      *
-     * @throws IllegalStateException if this configurator already serves another engine
+     * @throws IllegalStateException if this configurator already serves another engine, or the libraries on the class
+     *     path do not fit Google's client
      * @throws org.flowable.common.engine.api.FlowableException if Flowable is older than 6.8.0
      */
     @Override
@@ -162,6 +164,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
         }
         if (enabled) {
             FlowableVersion.requireSupported();
+            ClientCheck.require();
             if (engine instanceof ProcessEngineConfigurationImpl) {
                 EngineListeners.install(engine);
                 RollbackOnError.install(engine);
@@ -288,7 +291,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
             InboxTransactions.registerMappers(processEngine.getSqlSessionFactory());
             Components node =
                     new Components(settings, channels, processEngine, eventRegistry, connections(eventRegistry));
-            runtime = new PubSubRuntime(node, eventRegistry, publisher);
+            runtime = new PubSubRuntime(node, eventRegistry, publisher, warnings);
             JobHandler sendEvent = processEngine.getJobHandlers().get(AsyncSendEventJobHandler.TYPE);
             if (sendEvent != null) {
                 processEngine.addJobHandler(new SendEventJobHandler(sendEvent));

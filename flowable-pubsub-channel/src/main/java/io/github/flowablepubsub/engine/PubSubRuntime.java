@@ -43,16 +43,18 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final Components node;
     private final EventRegistryEngineConfiguration registry;
     private final PubSubPublisher publisher;
+    private final SetupWarnings warnings;
     private final ChannelRefresh channels;
 
     /** Null while the plugin is stopped. */
     private volatile @Nullable BackgroundTasks tasks;
 
-    PubSubRuntime(Components node, EventRegistryEngineConfiguration registry, PubSubPublisher publisher) {
+    PubSubRuntime(Components node, EventRegistryEngineConfiguration registry, PubSubPublisher publisher, SetupWarnings warnings) {
         this.node = node;
         this.registry = registry;
         this.publisher = publisher;
-        this.channels = new ChannelRefresh(node, registry, this::isRunning);
+        this.warnings = warnings;
+        this.channels = new ChannelRefresh(node, registry, warnings, this::isRunning);
     }
 
     /** Starts the plugin, unless {@link PubSubSettings#setAutoStart} has switched that off. Flowable calls this. */
@@ -78,7 +80,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             BypassedExtensions.warn(registry);
             channels.refreshAtStart();
             node.relay.start();
-            started.start(node, channels);
+            started.start(node, channels, warnings);
             if (node.settings.subscriberEnabled) {
                 node.consumers.start();
             }

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.support.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the timeout is between 1 millisecond and 1 hour
      */
     public PubSubSettings setStopTimeout(Duration stopTimeout) {
-        this.stopTimeout = inRange("stop-timeout", stopTimeout, "PT0.001S", "PT1H");
+        this.stopTimeout = inRange(Setting.STOP_TIMEOUT, stopTimeout, "PT0.001S", "PT1H");
         return this;
     }
 
@@ -168,7 +169,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the time is between 1 millisecond and 1 hour
      */
     public PubSubSettings setDatabasePatience(Duration databasePatience) {
-        this.databaseTimeout = inRange("subscriber.database-patience", databasePatience, "PT0.001S", "PT1H");
+        this.databaseTimeout = inRange(Setting.DATABASE_PATIENCE, databasePatience, "PT0.001S", "PT1H");
         return this;
     }
 
@@ -179,7 +180,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException if the time is negative or longer than 1 day
      */
     public PubSubSettings setMaxSilence(Duration maxSilence) {
-        this.maxSilence = inRange("subscriber.max-silence", maxSilence, "PT0S", "P1D");
+        this.maxSilence = inRange(Setting.MAX_SILENCE, maxSilence, "PT0S", "P1D");
         return this;
     }
 
@@ -202,7 +203,7 @@ public final class PubSubSettings extends DeprecatedSettings {
     public PubSubSettings setRelayThreads(int relayThreads) {
         if (relayThreads < 1 || relayThreads > 256) {
             throw new IllegalArgumentException(
-                    "flowable.pubsub.relay.threads is " + relayThreads + ", allowed: 1 to 256");
+                    Setting.RELAY_THREADS + " is " + relayThreads + ", allowed: 1 to 256");
         }
         this.relayThreads = relayThreads;
         this.elasticRelay = false;
@@ -215,7 +216,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the time is between 100 milliseconds and 1 day
      */
     public PubSubSettings setStuckAfter(Duration stuckAfter) {
-        this.stuckAfter = inRange("relay.stuck-after", stuckAfter, "PT0.1S", "P1D");
+        this.stuckAfter = inRange(Setting.STUCK_AFTER, stuckAfter, "PT0.1S", "P1D");
         return this;
     }
 
@@ -226,7 +227,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException if the time is negative or longer than 1 day
      */
     public PubSubSettings setDeliveryTimeout(Duration deliveryTimeout) {
-        this.deliveryTimeout = inRange("relay.delivery-timeout", deliveryTimeout, "PT0S", "P1D");
+        this.deliveryTimeout = inRange(Setting.DELIVERY_TIMEOUT, deliveryTimeout, "PT0S", "P1D");
         return this;
     }
 
@@ -236,7 +237,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the interval is between 100 milliseconds and 1 hour
      */
     public PubSubSettings setSweepInterval(Duration sweepInterval) {
-        this.sweepInterval = inRange("relay.sweep-interval", sweepInterval, "PT0.1S", "PT1H");
+        this.sweepInterval = inRange(Setting.SWEEP_INTERVAL, sweepInterval, "PT0.1S", "PT1H");
         return this;
     }
 
@@ -256,7 +257,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the interval is between 1 second and 1 day
      */
     public PubSubSettings setRetentionInterval(Duration retentionInterval) {
-        this.retentionInterval = inRange("retention.interval", retentionInterval, "PT1S", "P1D");
+        this.retentionInterval = inRange(Setting.RETENTION_INTERVAL, retentionInterval, "PT1S", "P1D");
         return this;
     }
 
@@ -266,7 +267,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      * @throws IllegalArgumentException unless the time is between 1 and 18,000 days
      */
     public PubSubSettings setAuditRetention(Duration auditRetention) {
-        this.auditRetention = inRange("retention.audit", auditRetention, "P1D", "P18000D");
+        this.auditRetention = inRange(Setting.AUDIT_RETENTION, auditRetention, "P1D", "P18000D");
         return this;
     }
 
@@ -367,17 +368,17 @@ public final class PubSubSettings extends DeprecatedSettings {
      */
     public PubSubSettings setMaxMessageMemory(long bytes) {
         if (bytes < 0) {
-            throw new IllegalArgumentException("flowable.pubsub.max-message-memory is " + bytes
+            throw new IllegalArgumentException(Setting.MAX_MESSAGE_MEMORY + " is " + bytes
                     + " bytes, allowed: a positive size, or 0 for an eighth of the maximum heap");
         }
         this.maxMessageMemory = bytes;
         return this;
     }
 
-    private static Duration inRange(String property, Duration value, String min, String max) {
+    private static Duration inRange(Setting setting, Duration value, String min, String max) {
         if (value.compareTo(Duration.parse(min)) < 0 || value.compareTo(Duration.parse(max)) > 0) {
             throw new IllegalArgumentException(
-                    "flowable.pubsub." + property + " is " + value + ", allowed: " + min + " to " + max);
+                    setting + " is " + value + ", allowed: " + min + " to " + max);
         }
         return value;
     }

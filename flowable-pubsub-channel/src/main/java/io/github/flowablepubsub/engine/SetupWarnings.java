@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InboxSchemaManager;
+import io.github.flowablepubsub.support.LogLimit;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.flowable.common.engine.api.Engine;
@@ -18,6 +20,8 @@ final class SetupWarnings implements EngineLifecycleListener {
     private static final Logger log = LoggerFactory.getLogger(PubSubEngineConfigurator.class);
 
     private final Set<String> outboundChannels = new LinkedHashSet<>();
+    private final LogLimit<String> executorWarnings = LogLimit.once();
+    private final LogLimit<String> channelNotices = LogLimit.once();
 
     /** Null until the engine is built. The event registry reads its channels before that. */
     private @Nullable ProcessEngineConfiguration engine;
@@ -27,23 +31,38 @@ final class SetupWarnings implements EngineLifecycleListener {
         ProcessEngineConfiguration configuration = ((ProcessEngine) built).getProcessEngineConfiguration();
         engine = configuration;
         new InboxSchemaManager(configuration).uncheckedProblem().ifPresent(log::error);
-        outboundChannels.forEach(channel -> checkExecutor(configuration, channel));
     }
 
     synchronized void outboundChannelDeployed(String channel) {
-        if (outboundChannels.add(channel) && engine != null) {
-            checkExecutor(engine, channel);
+        outboundChannels.add(channel);
+    }
+
+    /** Logs once that there is no channel. That is no warning: the application may deploy its channels later. */
+    synchronized void checkChannels(ChannelRegistry inbound) {
+        if (outboundChannels.isEmpty()
+                && inbound.all().isEmpty()
+                && inbound.unusable().isEmpty()
+                && channelNotices.allows("none")) {
+            log.info("No channel of type pubsub is deployed yet. Flowable's Spring Boot starters deploy the files in"
+                    + " classpath:/eventregistry. An app that builds its own engine must deploy them itself: see"
+                    + " docs/versions.md");
         }
     }
 
-    private static void checkExecutor(ProcessEngineConfiguration engine, String channel) {
-        AsyncExecutor executor = engine.getAsyncExecutor();
-        if (executor == null || !(executor.isAutoActivate() || executor.isActive())) {
-            log.warn(
-                    "Outbound channel {} is deployed, but the async executor is off on this node. Unless another node runs"
-                            + " it, events stay PENDING and are never published. Set flowable.async-executor-activate=true,"
-                            + " or call setAsyncExecutorActivate(true)",
-                    channel);
+    /** Warns once for each outbound channel. Do not call it at start-up: the application may start the executor itself. */
+    synchronized void checkExecutor() {
+        AsyncExecutor executor = engine == null ? null : engine.getAsyncExecutor();
+        if (executor != null && (executor.isAutoActivate() || executor.isActive())) {
+            return;
+        }
+        for (String channel : outboundChannels) {
+            if (executorWarnings.allows(channel)) {
+                log.warn(
+                        "Outbound channel {} is deployed, but the async executor is off on this node. Unless another node runs"
+                                + " it, events stay PENDING and are never published. Set flowable.async-executor-activate=true,"
+                                + " or call setAsyncExecutorActivate(true)",
+                        channel);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.support.Setting;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,7 @@ public final class IgnoredFindings {
         List<String> codes = Stream.of(Code.values()).map(Code::name).toList();
         String[] parts = entry.split(":", 2);
         String code = parts[0].strip();
-        String start = "flowable.pubsub.model-check.ignore has the entry \"" + entry + "\"";
+        String start = Setting.MODEL_CHECK_IGNORE + " has the entry \"" + entry + "\"";
         if (!codes.contains(code)) {
             throw new IllegalArgumentException(start + " with an unknown code. " + Wording.didYouMean(code, codes)
                     + "The codes are " + String.join(", ", codes));

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.Setting;
 import io.github.flowablepubsub.support.Texts;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -100,7 +101,7 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
             return "  cleared after policy.retention.payload";
         }
         if (!showPayload) {
-            return "  not shown, as flowable.pubsub.admin.show-payload is false; see PAYLOAD_ or PAYLOAD_BYTES_ of row "
+            return "  not shown, as " + Setting.SHOW_PAYLOAD + " is false; see PAYLOAD_ or PAYLOAD_BYTES_ of row "
                     + row.id();
         }
         String text = content.text();

@@ -6,6 +6,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.support.Setting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -78,7 +79,7 @@ final class StallDetector {
             lastStall = renewed;
             log.warn(
                     "A stream of channel {} probably stalled: it was silent for {}, and its replacement brought a message of {}."
-                            + " If this recurs, check any proxy, or lower flowable.pubsub.subscriber.max-silence",
+                            + " If this recurs, check any proxy, or lower " + Setting.MAX_SILENCE,
                     channel,
                     maxSilence,
                     published);

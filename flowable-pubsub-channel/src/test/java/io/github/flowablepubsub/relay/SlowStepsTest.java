@@ -12,6 +12,7 @@ import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.support.Setting;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
@@ -132,7 +133,7 @@ class SlowStepsTest {
     @ValueSource(strings = {"afterStore", "afterCorrelation"})
     void theApplicationKeepsConnections(String ack) {
         start(10, settings -> settings.setRelayThreads(16));
-        assertThat(log.all()).anyMatch(line -> line.startsWith("WARN") && line.contains("relay.threads is 16"));
+        assertThat(log.all()).anyMatch(line -> line.startsWith("WARN") && line.contains(Setting.RELAY_THREADS + " is 16"));
         channel("orders", "{\"ack\": \"" + ack + "\"}", 0);
         publish("orders", "hang", 12);
         assertHanging(8);
@@ -187,11 +188,11 @@ class SlowStepsTest {
         InboxTable.Row interrupted =
                 inbox.messageInState(publish("orders", "hang", 1).get(0), "PARKED");
         assertThat(interrupted.reason()).isEqualTo("PROCESS_FAILED");
-        assertThat(interrupted.error()).contains("delivery-timeout", "callBilling");
+        assertThat(interrupted.error()).contains(Setting.DELIVERY_TIMEOUT.toString(), "callBilling");
         assertHanging(2);
 
         service.countDown();
-        assertThat(inbox.messageInState(deaf, "PARKED").error()).contains("delivery-timeout");
+        assertThat(inbox.messageInState(deaf, "PARKED").error()).contains(Setting.DELIVERY_TIMEOUT.toString());
         inbox.messageInState(behind, "DONE");
     }
 

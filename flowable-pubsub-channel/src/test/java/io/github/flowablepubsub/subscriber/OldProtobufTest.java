@@ -1,9 +1,8 @@
 package io.github.flowablepubsub.subscriber;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.File;
@@ -12,7 +11,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,40 +48,28 @@ class OldProtobufTest {
         }
     }
 
-    /** What two channels say, one after the other. */
-    static final class TwoChannels implements Callable<List<String>> {
+    /** Starts two engines, one after the other, and returns their errors. */
+    static final class TwoStarts implements Callable<List<String>> {
 
         @Override
         public List<String> call() {
-            try (Node node = Node.start(TestDatabase.H2.create(), Node.settings("127.0.0.1:1"))) {
-                node.deployEvents(Map.of("e.event", Models.EVENT, "a.channel", channel("a")));
-                Lab.eventually("the first fails", () -> down(node).size() == 1);
-                node.deployEvents(Map.of("b.channel", channel("b")));
-                Lab.eventually("the second fails", () -> down(node).size() == 2);
-                return down(node);
-            }
+            return List.of(refusal(), refusal());
         }
 
-        private static String channel(String key) {
-            return Models.channel(key, key + "-sub", "{}", Lab.FIXED, "");
-        }
-
-        private static List<String> down(Node node) {
-            return node.pubsub.consumers().stream()
-                    .filter(status -> !status.isUp())
-                    .map(ConsumerStatus::error)
-                    .map(String::valueOf)
-                    .toList();
+        private static String refusal() {
+            return catchThrowable(() -> Node.start(TestDatabase.H2.create(), Node.settings("127.0.0.1:1"))
+                            .close())
+                    .getMessage();
         }
     }
 
     @Test
     @SuppressWarnings("unchecked") // of the other class loader's class only what the JDK knows
-    void eachChannelShowsTheRootCauseAndRecommendsTheBom() throws Exception {
+    void eachStartIsRefusedWithTheRootCauseAndRecommendsTheBom() throws Exception {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         try (OldApp app = new OldApp()) {
             Thread.currentThread().setContextClassLoader(app);
-            var constructor = app.loadClass(TwoChannels.class.getName()).getDeclaredConstructor();
+            var constructor = app.loadClass(TwoStarts.class.getName()).getDeclaredConstructor();
             constructor.setAccessible(true);
             assertThat(((Callable<List<String>>) constructor.newInstance()).call())
                     .hasSize(2)

@@ -13,10 +13,12 @@ import javax.sql.DataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
 import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,6 +30,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("once")
 @ExtendWith(OutputCaptureExtension.class)
 class SetupTest {
+
+    private static final String NO_EXECUTOR = "--flowable.async-executor-activate=false";
+    private static final String FAST_CHECKS = "--flowable.pubsub.relay.sweep-interval=100ms";
 
     private final TestApp testApp = new TestApp();
 
@@ -57,12 +62,27 @@ class SetupTest {
         }
         assertThat(log).doesNotContain("async executor is off");
 
-        try (var app = testApp.run(database, "--flowable.async-executor-activate=false")) {
+        try (var app = testApp.run(StartsItsExecutor.class, database, NO_EXECUTOR, FAST_CHECKS)) {
             deployOutbound(app.getBean(EventRepositoryService.class), "new");
+            assertThat(log).doesNotContain("async executor is off");
+
+            executor(app.getBean(ProcessEngine.class)).shutdown();
+            await().untilAsserted(() -> assertThat(log).contains("Outbound channel new is deployed"));
         }
         assertThat(log)
                 .containsOnlyOnce("Outbound channel stored is deployed, but the async executor is off")
                 .containsOnlyOnce("Outbound channel new is deployed, but the async executor is off");
+    }
+
+    static class StartsItsExecutor {
+        @Bean
+        SmartInitializingSingleton startExecutor(ProcessEngine engine) {
+            return executor(engine)::start;
+        }
+    }
+
+    private static AsyncExecutor executor(ProcessEngine engine) {
+        return engine.getProcessEngineConfiguration().getAsyncExecutor();
     }
 
     private static void deployOutbound(EventRepositoryService events, String key) {
@@ -115,7 +135,7 @@ class SetupTest {
     }
 
     @Test
-    void anAppThatBuildsItsEngineIsShownTheLineThatWorks() {
+    void anAppThatBuildsItsEngineIsShownTheLineThatWorks(CapturedOutput log) {
         assertThatThrownBy(() -> testApp.run(OwnEngine.class).close())
                 .hasStackTraceContaining("configuration.addConfigurator(pubSubEngineConfigurator)");
 
@@ -123,6 +143,7 @@ class SetupTest {
             assertThat(app.getBean(PubSubEngineConfigurator.class).runtime().isRunning())
                     .isTrue();
         }
+        assertThat(log).containsOnlyOnce("No channel of type pubsub is deployed yet");
     }
 
     /** A devtools restart shuts an in-memory database down before the engine, whose close then fails halfway. */
