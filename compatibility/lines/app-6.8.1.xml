@@ -11,5 +11,6 @@
 
   <properties>
     <flowable.version>6.8.1</flowable.version>
+    <test>*Test,DisabledCheck</test>
   </properties>
 </project>

@@ -37,18 +37,4 @@
       <artifactId>mysql-connector-j</artifactId>
     </dependency>
   </dependencies>
-
-  <!-- The documented configuration class also names the app engine, which this starter lacks. -->
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <testExcludes>
-            <testExclude>**/PubSubConfiguration.java</testExclude>
-          </testExcludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

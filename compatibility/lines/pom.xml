@@ -16,8 +16,12 @@
     <module>app-7.0.1.xml</module>
     <module>app-7.1.0.xml</module>
     <module>app-7.2.0.xml</module>
+    <module>own-engine.xml</module>
+    <module>own-engine-with-starter.xml</module>
     <module>refused-boot.xml</module>
     <module>refused-jackson.xml</module>
+    <module>refused-guava.xml</module>
+    <module>refused-protobuf.xml</module>
     <module>refused-flowable.xml</module>
     <module>refused-h2.xml</module>
     <module>../plain-flowable/plain-6.8.1.xml</module>
@@ -36,6 +40,8 @@
     <h2.version>2.2.224</h2.version>
     <flowable.starter>flowable-spring-boot-starter</flowable.starter>
     <plugin.artifact>flowable-pubsub-starter</plugin.artifact>
+    <!-- The folder with the configuration class that docs/versions.md gives such an app. -->
+    <recipe>none</recipe>
   </properties>
 
   <dependencyManagement>
@@ -121,6 +127,7 @@
   <build>
     <!-- The POMs beside this one share its sources. -->
     <directory>target/${project.artifactId}</directory>
+    <sourceDirectory>src/test/${recipe}</sourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

@@ -17,18 +17,4 @@
     <test>RefusalCheck</test>
     <refusal>needs H2 2.2</refusal>
   </properties>
-
-  <!-- The documented configuration class also names the app engine, which this starter lacks. -->
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <testExcludes>
-            <testExclude>**/PubSubConfiguration.java</testExclude>
-          </testExcludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

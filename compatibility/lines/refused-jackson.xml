@@ -13,7 +13,8 @@
     <flowable.version>6.8.1</flowable.version>
     <spring-boot.version>2.7.18</spring-boot.version>
     <plugin.artifact>flowable-pubsub-channel</plugin.artifact>
+    <recipe>boot-2.7</recipe>
     <test>RefusalCheck</test>
-    <refusal>needs Jackson 2.15</refusal>
+    <refusal>jackson-databind is 2.13.5 (needs 2.15 or later)</refusal>
   </properties>
 </project>

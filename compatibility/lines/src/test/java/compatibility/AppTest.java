@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.flowable.engine.ManagementService;
+import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
 import org.flowable.job.api.Job;
 import org.junit.jupiter.api.AfterAll;
@@ -41,7 +42,7 @@ class AppTest {
         Stream<String> emulator = Stream.of("--flowable.pubsub.emulator-host=" + pubSub.endpoint());
         app = SpringApplication.run(
                 App.class, Stream.concat(emulator, arguments()).toArray(String[]::new));
-        runtime = app.getBean(RuntimeService.class);
+        runtime = app.getBean(ProcessEngine.class).getRuntimeService();
     }
 
     @AfterAll
@@ -81,7 +82,7 @@ class AppTest {
         runtime.deleteProcessInstance(twin, "started twice");
 
         // What Move does in Flowable's Admin UI.
-        ManagementService jobs = app.getBean(ManagementService.class);
+        ManagementService jobs = app.getBean(ProcessEngine.class).getManagementService();
         Job parked = jobs.createDeadLetterJobQuery().singleResult();
         jobs.moveDeadLetterJobToExecutableJob(parked.getId(), 3);
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Throwables;
-import io.github.flowablepubsub.server.PubSubServer;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 
@@ -13,13 +12,11 @@ class RefusalCheck {
 
     @Test
     void theStartFailsWithTheFix() {
-        try (PubSubServer pubSub = PubSubServer.start()) {
-            RuntimeException failure = assertThrows(RuntimeException.class, () -> SpringApplication.run(
-                            App.class, "--flowable.pubsub.emulator-host=" + pubSub.endpoint())
-                    .close());
+        RuntimeException failure = assertThrows(RuntimeException.class, () -> SpringApplication.run(
+                        App.class, "--flowable.pubsub.emulator-host=127.0.0.1:1")
+                .close());
 
-            String cause = Throwables.getRootCause(failure).toString();
-            assertTrue(cause.contains(System.getProperty("refusal")), cause);
-        }
+        String cause = Throwables.getRootCause(failure).toString();
+        assertTrue(cause.contains(System.getProperty("refusal")), cause);
     }
 }

@@ -6,7 +6,6 @@ import io.github.flowablepubsub.engine.PubSubSettings;
 import org.flowable.app.spring.SpringAppEngineConfiguration;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -14,13 +13,21 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
-/** The recipe for Spring Boot 2.7 in docs/versions.md. */
-@ConditionalOnMissingClass("io.github.flowablepubsub.starter.PubSubAutoConfiguration")
+/** Adds the Pub/Sub channel to an app on Spring Boot 2.7. Copy this class into your app. */
 @Configuration
 class PubSubConfiguration {
 
+    private final boolean enabled;
+
+    PubSubConfiguration(Environment environment) {
+        enabled = environment.getProperty("flowable.pubsub.enabled", Boolean.class, true);
+    }
+
     @Bean
     PubSubEngineConfigurator pubSub(Environment environment) {
+        if (!enabled) {
+            return PubSubEngineConfigurator.disabled();
+        }
         String project = environment.getRequiredProperty("flowable.pubsub.project-id");
         String emulator = environment.getProperty("flowable.pubsub.emulator-host");
         return new PubSubEngineConfigurator(new PubSubSettings()
@@ -43,11 +50,19 @@ class PubSubConfiguration {
 
     @Bean
     ApplicationListener<ApplicationReadyEvent> startPubSub(PubSubEngineConfigurator pubSub) {
-        return ready -> pubSub.runtime().start();
+        return ready -> {
+            if (enabled) {
+                pubSub.runtime().start();
+            }
+        };
     }
 
     @Bean
     ApplicationListener<ContextClosedEvent> stopPubSub(PubSubEngineConfigurator pubSub) {
-        return closed -> pubSub.runtime().stop();
+        return closed -> {
+            if (enabled) {
+                pubSub.runtime().stop();
+            }
+        };
     }
 }

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <groupId>io.github.flowablepubsub.compatibility</groupId>
+  <artifactId>libraries</artifactId>
+  <version>0</version>
+  <packaging>pom</packaging>
+  <description>Lists the apps whose libraries the script run compares.</description>
+
+  <modules>
+    <module>boot-2.7</module>
+    <module>boot-3.2</module>
+  </modules>
+</project>

@@ -1,0 +1,41 @@
+package io.github.flowablepubsub.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The build snippets in docs/versions.md are parts of files that CI builds. An ellipsis stands for anything. */
+class RecipesTest {
+
+    private static final Pattern SNIPPET =
+            Pattern.compile("(?:<!-- part of: ([^>]+) -->\\s*)?```(?:xml|groovy)\n(.*?)```", Pattern.DOTALL);
+
+    @Test
+    void eachBuildSnippetIsPartOfTheFilesThatItNames() throws IOException {
+        List<MatchResult> snippets =
+                SNIPPET.matcher(read("docs/versions.md")).results().toList();
+
+        assertThat(snippets).isNotEmpty();
+        for (MatchResult snippet : snippets) {
+            assertThat(snippet.group(1)).as("the files of %s", snippet.group(2)).isNotNull();
+            for (String file : snippet.group(1).split(" ", -1)) {
+                assertThat(withoutSpaces(read(file)))
+                        .as(file)
+                        .containsSubsequence(withoutSpaces(snippet.group(2)).split("…", -1));
+            }
+        }
+    }
+
+    private static String read(String file) throws IOException {
+        return Files.readString(Repository.ROOT.resolve(file));
+    }
+
+    private static String withoutSpaces(String text) {
+        return text.replaceAll("\\s", "");
+    }
+}
