@@ -13,6 +13,7 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Threads;
+import io.github.flowablepubsub.version.Libraries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,7 +163,7 @@ final class ChannelConsumer {
         } else {
             String defect = defectOf(current);
             if (defect == null) {
-                supervise(current.streams);
+                supervise(current.streams, current.acks);
             } else {
                 restart(defect);
             }
@@ -188,6 +189,8 @@ final class ChannelConsumer {
             if (failure == null) {
                 context.pauses().refresh(channel);
                 connect();
+            } else if (Libraries.areCauseOf(failure)) {
+                throw failure;
             } else {
                 restart("the database takes no messages: " + DatabaseFailures.summary(failure));
             }
@@ -223,7 +226,7 @@ final class ChannelConsumer {
                 subscription,
                 settings,
                 flow.clientLimits(),
-                List.of(pulling.streams, flow, ordering),
+                List.of(pulling.streams, pulling.acks, flow, ordering),
                 intake.threads());
         return pull.subscribers().build(source, receivers);
     }
@@ -239,7 +242,7 @@ final class ChannelConsumer {
         OutstandingMessage received = new OutstandingMessage(
                 message,
                 Instant.now(),
-                stalls.watch(message, reply),
+                stalls.watch(message, from.acks.watch(reply)),
                 () -> answered(from, size),
                 new AtomicBoolean(),
                 new KeyReader(context.reader(), null),
@@ -297,7 +300,7 @@ final class ChannelConsumer {
     }
 
     /** Reports whether messages can flow through a running session. */
-    private void supervise(PullStreams streams) {
+    private void supervise(PullStreams streams, AckMonitor acks) {
         if (hangs()) {
             String error = outstanding
                     + " outstanding messages are neither stored nor nacked. The database, or a bean that the"
@@ -305,9 +308,15 @@ final class ChannelConsumer {
                     + channel.id().key();
             condition.become(State.CONNECTING, progress, error);
         } else if (streams.areServed()) {
-            condition.become(State.RUNNING, Instant.now(), check.fatalFinding());
+            AckMonitor.Failure unacked = acks.failure();
+            if (unacked == null) {
+                condition.become(State.RUNNING, Instant.now(), check.fatalFinding());
+            } else {
+                condition.become(State.CONNECTING, unacked.since(), unacked.error());
+            }
             renewIfDue(streams);
         } else {
+            acks.reset(); // the streams report this outage, and its end
             if (streams.takeNotFound()) {
                 // An emulator loses its subscriptions when it restarts.
                 pull.connections().autoCreate().subscription(subscription);

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.support.Setting;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.Collection;
@@ -134,7 +135,7 @@ public final class ConsumerManager implements ChannelRegistry.Listener {
         if (channel.config().policy().ack() == Ack.AFTER_CORRELATION && direct == null) {
             log.info(
                     "Channel {} is not consumed by this node: with policy.ack afterCorrelation it needs the relay, and"
-                            + " flowable.pubsub.relay.enabled is false",
+                            + " " + Setting.RELAY_ENABLED + " is false",
                     channel.id());
             return;
         }

@@ -55,8 +55,8 @@ public record ConsumerStatus(
     /** The state of a consumer's connection to its subscription. */
     public enum State {
         /**
-         * The consumer has no connection, Pub/Sub refuses the subscription, or its schema service is unavailable. It
-         * keeps retrying.
+         * The consumer has no connection, Pub/Sub refuses the subscription, acks keep failing, or the schema service is
+         * unavailable. It keeps retrying.
          */
         CONNECTING,
         /** The consumer is connected and receives messages. */

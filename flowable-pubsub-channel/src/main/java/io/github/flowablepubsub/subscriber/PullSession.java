@@ -5,6 +5,7 @@ import com.google.cloud.pubsub.v1.Subscriber;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,6 +20,7 @@ final class PullSession {
 
     final PubSubConnection connection;
     final PullStreams streams;
+    final AckMonitor acks = new AckMonitor(InstantSource.system());
 
     /** The number of messages that this session has received and that are not acked or nacked yet. */
     final AtomicInteger outstanding = new AtomicInteger();

@@ -129,7 +129,7 @@ final class PullStreams implements ClientInterceptor {
         return answersPings;
     }
 
-    private static String text(Status status) {
+    static String text(Status status) {
         return status.getCode()
                 + (status.getDescription() == null ? "" : " " + status.getDescription())
                 + (status.getCause() == null ? "" : ": " + Causes.root(status.getCause()));

@@ -24,6 +24,7 @@ public final class FaultyPubSub {
     private final Map<String, Status> refusals = new ConcurrentHashMap<>();
     private final Map<String, BooleanSupplier> lostConfirmations = new ConcurrentHashMap<>();
     private final Map<String, List<PubsubMessage>> refused = new ConcurrentHashMap<>();
+    private volatile Status ackStatus = Status.OK;
     private final AtomicInteger emptyAcks = new AtomicInteger();
     private final AtomicBoolean delaysNextMessage = new AtomicBoolean();
 
@@ -41,6 +42,11 @@ public final class FaultyPubSub {
     /** The next message that a stream gets stays in transit until the client half-closes that stream. */
     public void delayNextMessage() {
         delaysNextMessage.set(true);
+    }
+
+    /** Answers all acks with this status; {@code OK} accepts them again. */
+    public void answerAcks(Status status) {
+        ackStatus = status;
     }
 
     public void heal(String topic) {
@@ -105,6 +111,8 @@ public final class FaultyPubSub {
                 }
             } else if (request instanceof AcknowledgeRequest ack && ack.getAckIdsCount() == 0) {
                 emptyAcks.incrementAndGet();
+            } else if (request instanceof AcknowledgeRequest) {
+                refusal = ackStatus;
             }
         }
 

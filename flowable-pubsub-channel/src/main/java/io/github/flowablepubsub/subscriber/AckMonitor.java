@@ -1,0 +1,135 @@
+package io.github.flowablepubsub.subscriber;
+
+import com.google.cloud.pubsub.v1.AckReplyConsumer;
+import io.github.flowablepubsub.connection.Advice;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that the acks of a session keep failing, which the client library does not report. It looks for acks that
+ * Pub/Sub has not confirmed, so it also notices a failure inside the library. Thread safe.
+ *
+ * <p>One lost request is harmless, because its messages are redelivered. Acks count as failing only if a later one has
+ * stayed unconfirmed too.
+ */
+final class AckMonitor implements ClientInterceptor {
+
+    /** How long a confirmation may take. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Exceeds Pub/Sub's longest retry backoff. Without a redelivery by then, another node has acked the messages. */
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
+
+    /** Since when acks fail, and why. */
+    record Failure(Instant since, String error) {}
+
+    private final InstantSource clock;
+
+    /** The first ack since the last confirmation; null if there is none. */
+    private @Nullable Instant first;
+
+    /** The first ack after that one had timed out; null if there is none. */
+    private @Nullable Instant repeated;
+
+    private Instant last = Instant.MIN;
+    private @Nullable Status refusal;
+
+    AckMonitor(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    AckReplyConsumer watch(AckReplyConsumer reply) {
+        return new AckReplyConsumer() {
+            @Override
+            public void ack() {
+                acked();
+                reply.ack();
+            }
+
+            @Override
+            public void nack() {
+                reply.nack();
+            }
+        };
+    }
+
+    synchronized void acked() {
+        forgetOldAcks();
+        last = clock.instant();
+        if (first == null) {
+            first = last;
+        } else if (repeated == null && isOlder(first, TIMEOUT)) {
+            repeated = last;
+        }
+    }
+
+    synchronized void answered(Status status) {
+        if (status.isOk()) {
+            reset();
+        } else {
+            refusal = status;
+        }
+    }
+
+    /** Forgets the unconfirmed acks. */
+    synchronized void reset() {
+        first = null;
+        repeated = null;
+        refusal = null;
+    }
+
+    /** Returns null unless acks keep failing. */
+    synchronized @Nullable Failure failure() {
+        forgetOldAcks();
+        if (first == null || repeated == null || !isOlder(repeated, TIMEOUT)) {
+            return null;
+        }
+        String why = refusal == null
+                ? "Pub/Sub has answered none; look for warnings of the logger com.google.cloud.pubsub.v1"
+                : PullStreams.text(refusal) + "; " + Advice.forPull(refusal);
+        return new Failure(first, "its acks keep failing, so Pub/Sub redelivers the messages: " + why);
+    }
+
+    private void forgetOldAcks() {
+        if (first != null && isOlder(last, FORGET_AFTER)) {
+            reset();
+        }
+    }
+
+    private boolean isOlder(Instant time, Duration age) {
+        return time.plus(age).isBefore(clock.instant());
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        ClientCall<Q, A> call = next.newCall(method, options);
+        if (!method.getFullMethodName().endsWith("/Acknowledge")) {
+            return call;
+        }
+        return new SimpleForwardingClientCall<>(call) {
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                super.start(
+                        new SimpleForwardingClientCallListener<>(listener) {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                answered(status);
+                                super.onClose(status, trailers);
+                            }
+                        },
+                        headers);
+            }
+        };
+    }
+}

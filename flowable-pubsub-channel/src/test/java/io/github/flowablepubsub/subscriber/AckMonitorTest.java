@@ -1,0 +1,74 @@
+package io.github.flowablepubsub.subscriber;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class AckMonitorTest {
+
+    private Instant now = Instant.EPOCH;
+    private final AckMonitor acks = new AckMonitor(() -> now);
+
+    @Test
+    void acksThatNeverLeaveTheClientAreFailing() {
+        ackTwiceWithoutConfirmation();
+
+        assertThat(acks.failure().since()).isEqualTo(Instant.EPOCH);
+        assertThat(acks.failure().error()).contains("acks keep failing", "com.google.cloud.pubsub.v1");
+    }
+
+    @Test
+    void aLinkageErrorBlamesTheLibrariesAndNotTheNetwork() {
+        ackTwiceWithoutConfirmation();
+
+        acks.answered(Status.INTERNAL.withCause(new NoSuchMethodError("buildOrThrow")));
+
+        assertThat(acks.failure().error())
+                .contains("buildOrThrow", "libraries-bom")
+                .doesNotContain("network");
+    }
+
+    @Test
+    void oneLostRequestIsNoFailure() {
+        acks.acked();
+        acks.acked();
+        acks.answered(Status.INTERNAL);
+        pass(60);
+        assertThat(acks.failure()).isNull();
+
+        acks.acked();
+        assertThat(acks.failure()).as("while the next ack is in transit").isNull();
+    }
+
+    @Test
+    void aConfirmationEndsTheFailure() {
+        ackTwiceWithoutConfirmation();
+
+        acks.answered(Status.OK);
+
+        assertThat(acks.failure()).isNull();
+    }
+
+    @Test
+    void theFailureEndsIfNothingIsRedelivered() {
+        ackTwiceWithoutConfirmation();
+        pass(600);
+        assertThat(acks.failure()).isNotNull();
+
+        pass(600);
+        assertThat(acks.failure()).isNull();
+    }
+
+    private void ackTwiceWithoutConfirmation() {
+        for (int i = 0; i < 2; i++) {
+            acks.acked();
+            pass(11);
+        }
+    }
+
+    private void pass(int seconds) {
+        now = now.plusSeconds(seconds);
+    }
+}
