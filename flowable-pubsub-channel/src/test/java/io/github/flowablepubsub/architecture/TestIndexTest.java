@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,27 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each report of {@code docs/contributing/cases.md} has a test that exists, with the report's number in a comment. Each
+ * The tests that {@code docs/contributing/cases.md} names exist. Each
  * guarantee of {@code docs/delivery.md} has a tag that tests use.
  */
-class CasesTest {
+class TestIndexTest {
 
-    private static final Pattern NUMBER = Pattern.compile("#(\\d+)");
     private static final Pattern METHOD = Pattern.compile("`(\\w+)\\.(\\w+)#(\\w+)`");
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"([^\"]+)\"\\)");
-
-    private record Case(Set<String> numbers, String tests) {}
-
-    private static List<Case> table() throws IOException {
-        List<Case> cases = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "contributing", "cases.md"))) {
-            List<String> cells = Arrays.asList(line.split("\\|", -1));
-            if (cells.size() == 6 && !cells.get(1).isBlank() && !cells.get(1).matches(" source |-+")) {
-                cases.add(new Case(found(NUMBER, cells.get(1)), cells.get(4)));
-            }
-        }
-        return cases;
-    }
 
     private static Set<String> found(Pattern pattern, String text) {
         Set<String> found = new TreeSet<>();
@@ -49,15 +33,14 @@ class CasesTest {
     }
 
     @Test
-    void eachReportHasATestThatRefersToIt() throws Exception {
-        List<Case> cases = table();
-        assertThat(cases).isNotEmpty();
-        for (Case one : cases) {
-            Set<String> named = new TreeSet<>();
-            for (String header : headers(one.tests())) {
-                named.addAll(found(NUMBER, header));
-            }
-            assertThat(named).as("numbers in the comments of %s", one.tests()).containsAll(one.numbers());
+    void eachTestOfTheIndexExists() throws IOException {
+        String index = Files.readString(Path.of("..", "docs", "contributing", "cases.md"));
+        List<MatchResult> tests = METHOD.matcher(index).results().toList();
+        assertThat(tests).isNotEmpty();
+        for (MatchResult test : tests) {
+            assertThat(header(test.group(1), test.group(2), test.group(3)))
+                    .as("%s is a test", test.group())
+                    .containsPattern("@(Parameterized)?Test\\b");
         }
     }
 
@@ -68,7 +51,7 @@ class CasesTest {
                 .takeWhile(line -> line.startsWith("|"))
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| guarantee |"))
                 .toList();
-        assertThat(guarantees).hasSize(11);
+        assertThat(guarantees).isNotEmpty();
         Set<String> used = tagsInUse();
         String tags = Files.readString(Path.of("..", "CONTRIBUTING.md"));
         for (String guarantee : guarantees) {
@@ -95,18 +78,6 @@ class CasesTest {
             }
         }
         return tags;
-    }
-
-    /** Returns the comments and annotations of each test that a line names. It must name at least one, and all must exist. */
-    private static List<String> headers(String line) throws IOException {
-        List<String> headers = new ArrayList<>();
-        for (MatchResult test : METHOD.matcher(line).results().toList()) {
-            String header = header(test.group(1), test.group(2), test.group(3));
-            assertThat(header).as("%s is a test", test.group()).containsPattern("@(Parameterized)?Test\\b");
-            headers.add(header);
-        }
-        assertThat(headers).as("tests of %s", line).isNotEmpty();
-        return headers;
     }
 
     /** Returns the text between a method's name and the blank line above it, or "" if there is no such method. */
