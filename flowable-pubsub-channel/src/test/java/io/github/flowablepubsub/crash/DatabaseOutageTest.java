@@ -3,6 +3,7 @@ package io.github.flowablepubsub.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -48,7 +49,7 @@ class DatabaseOutageTest {
             await().until(() -> setting.database.rows("DONE") >= ORDERS);
             down.set(true);
             publish(setting, TRANCHES / 2, TRANCHES);
-            pause(OUTAGE);
+            Uninterruptibles.sleepUninterruptibly(OUTAGE); // the outage's length is the input
             int attempts = refused.get();
             int lines = log.all().size();
             down.set(false);
@@ -76,7 +77,7 @@ class DatabaseOutageTest {
             Instant end = Instant.now().plus(OUTAGE);
             while (Instant.now().isBefore(end)) {
                 cut += setting.database.terminateConnections("node");
-                pause(Duration.ofMillis(100));
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(100)); // lets the node reconnect
             }
             int lines = log.all().size();
             System.out.println("Cut " + cut + " connections, " + lines + " log lines");
@@ -109,9 +110,5 @@ class DatabaseOutageTest {
         // keys were read, none was stored raw for a failure of the database
         assertThat(setting.database.count("FLW_PUBSUB_INBOX", "EVENT_KEY_ is null"))
                 .isZero();
-    }
-
-    private static void pause(Duration duration) {
-        await().pollDelay(duration).atMost(duration.plusSeconds(30)).until(() -> true);
     }
 }

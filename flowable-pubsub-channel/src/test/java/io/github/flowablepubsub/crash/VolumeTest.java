@@ -2,13 +2,13 @@ package io.github.flowablepubsub.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,7 +112,7 @@ class VolumeTest {
         long done = 0;
         long nextKill = messages / 8; // by what is done: each kill hits a node at work
         while (done < messages && Instant.now().isBefore(deadline)) {
-            pause();
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200)); // polls the progress
             done = setting.database.rows("DONE");
             if (!redelivered && setting.server.stats(Models.SUBSCRIPTION).acks() >= messages / 8) {
                 redelivered = true;
@@ -130,12 +130,5 @@ class VolumeTest {
                 System.out.println("Volume: kill " + kills + " of n" + (victim + 1) + ", done " + done);
             }
         }
-    }
-
-    private static void pause() {
-        org.awaitility.Awaitility.await()
-                .pollDelay(200, TimeUnit.MILLISECONDS)
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> true);
     }
 }

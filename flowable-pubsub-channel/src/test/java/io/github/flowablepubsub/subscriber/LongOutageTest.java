@@ -63,7 +63,7 @@ class LongOutageTest {
                 assertThat(status(node).error()).contains("database");
                 assertThat(server.unacked(SUB)).isEqualTo(300);
                 long refusals = fragile.refusals.get();
-                await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(2)); // the window in which tries count
                 assertThat(fragile.refusals.get() - refusals).as("no hot loop").isLessThan(20);
 
                 fragile.heal();

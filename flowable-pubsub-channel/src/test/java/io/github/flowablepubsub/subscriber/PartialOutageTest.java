@@ -261,7 +261,7 @@ class PartialOutageTest {
         soon().until(() -> failures.get() >= 10);
 
         long before = failures.get();
-        soon().pollDelay(Duration.ofSeconds(6)).until(() -> true);
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6)); // the window in which tries count
 
         // Six seconds hold at most six regular refreshes, and two retries.
         assertThat(failures.get() - before).isLessThanOrEqualTo(8);

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.subscriber;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -99,7 +100,7 @@ class StoreThenAckTest {
         Lab.eventually("tried and failed", () -> fragile.refusals.get() >= 2);
         long before = fragile.refusals.get();
         long beforeNacks = server.stats(SUB).nacks();
-        await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(2)); // the window in which tries count
         assertThat(fragile.refusals.get() - before)
                 .as("a few tries in two seconds")
                 .isBetween(1L, 20L);

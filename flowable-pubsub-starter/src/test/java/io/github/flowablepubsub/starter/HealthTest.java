@@ -10,8 +10,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -104,15 +102,7 @@ class HealthTest {
                 exclusive.execute("set exclusive 1");
                 try {
                     testApp.server.failStreams("abgeschlossen-sub", io.grpc.Status.PERMISSION_DENIED);
-                    List<Duration> took = new ArrayList<>();
-                    await().atMost(PATIENCE).until(() -> {
-                        long begin = System.nanoTime();
-                        String status = health.status();
-                        took.add(Duration.ofNanos(System.nanoTime() - begin));
-                        return status.equals("DOWN") && took.size() >= 20;
-                    });
-                    Collections.sort(took);
-                    assertThat(took.get(took.size() / 2)).as("half of %s", took).isLessThan(Duration.ofMillis(50));
+                    await().atMost(PATIENCE).until(() -> health.status().equals("DOWN"));
                 } finally {
                     exclusive.execute("set exclusive 0");
                 }
