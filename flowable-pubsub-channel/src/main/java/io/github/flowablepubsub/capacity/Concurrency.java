@@ -56,8 +56,8 @@ public record Concurrency(int minWorkers, int maxWorkers, int connections) {
         int most = (int) Math.max(1, Math.min(MOST_WORKERS, 2L * pool.orElse(ASSUMED_POOL) / 3));
         if (pool.isEmpty()) {
             log.info(
-                    "The size of connection pool {} is unknown, so up to {} messages are delivered at once. Use"
-                            + " " + Setting.RELAY_THREADS + " for more",
+                    "The size of connection pool {} is unknown, so up to {} messages are delivered at once. Use" + " "
+                            + Setting.RELAY_THREADS + " for more",
                     source.getClass().getName(),
                     most);
         }

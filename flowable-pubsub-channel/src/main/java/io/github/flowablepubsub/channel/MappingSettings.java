@@ -34,7 +34,11 @@ public record MappingSettings(
         Map<String, List<String>> merged = new HashMap<>(fields);
         merged.putAll(event.fields);
         String path = event.root == null ? root : event.root;
-        return new Mapping(path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path), merged, union(lists, event.lists), union(required, event.required));
+        return new Mapping(
+                path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path),
+                merged,
+                union(lists, event.lists),
+                union(required, event.required));
     }
 
     private static Set<String> union(List<String> shared, List<String> own) {

@@ -284,7 +284,11 @@ final class PropertyCheck {
     private ArrayNode sections(String path, JsonNode json, Class<?> type) {
         ArrayNode good = MAPPER.createArrayNode();
         if (!json.isArray() || json.isEmpty()) {
-            add(path, json, "must be a list of JSON objects, each with " + String.join(", ", properties("", type).keySet()));
+            add(
+                    path,
+                    json,
+                    "must be a list of JSON objects, each with "
+                            + String.join(", ", properties("", type).keySet()));
             return good;
         }
         int before = problems.size();
@@ -300,7 +304,8 @@ final class PropertyCheck {
             add(path, json, "must be " + allowed(property) + ", or a list of at least one");
             return null;
         }
-        JsonNode list = list(path, json.isArray() ? json : MAPPER.createArrayNode().add(json), property);
+        JsonNode list =
+                list(path, json.isArray() ? json : MAPPER.createArrayNode().add(json), property);
         return list == null || list.isEmpty() ? null : list;
     }
 

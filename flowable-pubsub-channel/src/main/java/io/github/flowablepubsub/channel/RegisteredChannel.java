@@ -49,8 +49,7 @@ public record RegisteredChannel(
         SchemaDecoder schema = schema();
         return schema == null
                 || config.payloadExtractorDelegateExpression() != null
-                || schema.ofEvent(eventKey)
-                        .canFill(config.mapping(eventKey), fieldNameOrJsonPointer);
+                || schema.ofEvent(eventKey).canFill(config.mapping(eventKey), fieldNameOrJsonPointer);
     }
 
     /** Returns the extra bytes that a compressed body takes while it is read; 0 for an uncompressed body. */

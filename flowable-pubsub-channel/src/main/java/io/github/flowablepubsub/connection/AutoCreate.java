@@ -41,7 +41,8 @@ public final class AutoCreate {
         this.topics = topics;
         if (requested && !enabled) {
             log.warn(
-                    "{} has no effect without an emulator. Create topics and subscriptions as docs/deployment.md describes", Setting.AUTO_CREATE);
+                    "{} has no effect without an emulator. Create topics and subscriptions as docs/deployment.md describes",
+                    Setting.AUTO_CREATE);
         }
     }
 

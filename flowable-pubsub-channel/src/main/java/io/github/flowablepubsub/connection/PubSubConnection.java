@@ -182,7 +182,8 @@ public record PubSubConnection(
         String fullName = fullName(subscription);
         if (!fullName.startsWith("projects/")) {
             throw new IllegalStateException("Subscription " + subscription + " is a short name and no project is known."
-                    + " Set it with " + Setting.PROJECT + " (or GOOGLE_CLOUD_PROJECT), or write projects/P/subscriptions/"
+                    + " Set it with " + Setting.PROJECT
+                    + " (or GOOGLE_CLOUD_PROJECT), or write projects/P/subscriptions/"
                     + subscription + " in the channel.");
         }
         ClientCheck.require();

@@ -32,7 +32,11 @@ final class ChannelRefresh {
     /** Whether a retry is scheduled. All failed refreshes share one. */
     private final AtomicBoolean retryPending = new AtomicBoolean();
 
-    ChannelRefresh(Components node, EventRegistryEngineConfiguration registry, SetupWarnings warnings, BooleanSupplier running) {
+    ChannelRefresh(
+            Components node,
+            EventRegistryEngineConfiguration registry,
+            SetupWarnings warnings,
+            BooleanSupplier running) {
         this.node = node;
         this.registry = registry;
         this.warnings = warnings;

@@ -49,7 +49,11 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** Null while the plugin is stopped. */
     private volatile @Nullable BackgroundTasks tasks;
 
-    PubSubRuntime(Components node, EventRegistryEngineConfiguration registry, PubSubPublisher publisher, SetupWarnings warnings) {
+    PubSubRuntime(
+            Components node,
+            EventRegistryEngineConfiguration registry,
+            PubSubPublisher publisher,
+            SetupWarnings warnings) {
         this.node = node;
         this.registry = registry;
         this.publisher = publisher;

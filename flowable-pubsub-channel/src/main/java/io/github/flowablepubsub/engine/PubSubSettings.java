@@ -202,8 +202,7 @@ public final class PubSubSettings extends DeprecatedSettings {
      */
     public PubSubSettings setRelayThreads(int relayThreads) {
         if (relayThreads < 1 || relayThreads > 256) {
-            throw new IllegalArgumentException(
-                    Setting.RELAY_THREADS + " is " + relayThreads + ", allowed: 1 to 256");
+            throw new IllegalArgumentException(Setting.RELAY_THREADS + " is " + relayThreads + ", allowed: 1 to 256");
         }
         this.relayThreads = relayThreads;
         this.elasticRelay = false;
@@ -377,8 +376,7 @@ public final class PubSubSettings extends DeprecatedSettings {
 
     private static Duration inRange(Setting setting, Duration value, String min, String max) {
         if (value.compareTo(Duration.parse(min)) < 0 || value.compareTo(Duration.parse(max)) > 0) {
-            throw new IllegalArgumentException(
-                    setting + " is " + value + ", allowed: " + min + " to " + max);
+            throw new IllegalArgumentException(setting + " is " + value + ", allowed: " + min + " to " + max);
         }
         return value;
     }

@@ -247,7 +247,9 @@ record OptionRules(Deployed deployed, Inbound channel) {
 
     private static void add(Multimap<String, String> pointers, String path, MappingSettings section) {
         add(pointers, path + ".root", section.root());
-        section.fields().forEach((field, sources) -> sources.forEach(source -> add(pointers, path + ".fields." + field, source)));
+        section.fields()
+                .forEach((field, sources) ->
+                        sources.forEach(source -> add(pointers, path + ".fields." + field, source)));
         section.events().forEach((key, event) -> add(pointers, path + ".events." + key, event));
     }
 
@@ -270,7 +272,11 @@ record OptionRules(Deployed deployed, Inbound channel) {
         return Optional.of(
                 FORM_FIELD.matcher(pointer).matches()
                         ? hint(option, problem, "Unless the body has such a name, the option finds nothing.", fix)
-                        : problem(option, problem, option.startsWith(FILTER) ? DISCARDS_ALL : "The option finds nothing.", fix));
+                        : problem(
+                                option,
+                                problem,
+                                option.startsWith(FILTER) ? DISCARDS_ALL : "The option finds nothing.",
+                                fix));
     }
 
     private Problem hint(String option, String problem, String consequence, String fix) {

@@ -72,7 +72,9 @@ public final class MessageEditor {
         Incoming message = content.incoming(PREVIEW_ID, null, session.inbox().now());
         Checked checked = read(channel, message, content, null, "message");
         EditPreview preview = preview(checked, this::whyParked);
-        return checked instanceof Accepted read && preview.problem() == null && !read.warnings().isEmpty()
+        return checked instanceof Accepted read
+                        && preview.problem() == null
+                        && !read.warnings().isEmpty()
                 ? preview.withWarning(String.join(". ", read.warnings()))
                 : preview;
     }
@@ -194,7 +196,8 @@ public final class MessageEditor {
         List<String> warnings = new ArrayList<>();
         KeyReader.Result read;
         try {
-            read = new KeyReader(reader.reportingTo(warnings::add), eventKey).read(channel, message, Strings.nullToEmpty(message.orderingKey()));
+            read = new KeyReader(reader.reportingTo(warnings::add), eventKey)
+                    .read(channel, message, Strings.nullToEmpty(message.orderingKey()));
         } catch (SchemaUnavailableException e) {
             return new Refused("The " + noun + " can't be read now. " + e.getMessage());
         }

@@ -159,7 +159,11 @@ final class ChannelWarnings {
                         (mapped.test(field) || isKey.test(field.getName())) && !reportedEmpty.contains(field.getName()))
                 .forEach((name, hint) -> {
                     if (markReported(name, hint)) {
-                        warnOnce(channel, message, isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field", hint.text());
+                        warnOnce(
+                                channel,
+                                message,
+                                isKey.test(name) ? NOT_DEDUPLICATED : "lacks a mapped field",
+                                hint.text());
                     }
                 });
     }

@@ -82,7 +82,8 @@ public final class KeyReader {
     public Result read(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
         ReadResult reading = filtered != null
                 ? filtered
-                : reader.read(channel, message, retainedAs == null ? eventKey -> retainedAs = Keys.indexed(eventKey) : null);
+                : reader.read(
+                        channel, message, retainedAs == null ? eventKey -> retainedAs = Keys.indexed(eventKey) : null);
         filtered = reading instanceof ReadResult.Filtered dropped ? dropped : null;
         Result result = result(channel, message, pubsubOrderingKey, reading);
         // An unreadable message takes no deduplication key, so that a corrected copy does not conflict with it.
@@ -91,11 +92,7 @@ public final class KeyReader {
 
     /** Returns only the keys that can be derived without reading the message's body. */
     public Result unread(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
-        return result(
-                channel,
-                message,
-                pubsubOrderingKey,
-                filtered != null ? filtered : new ReadResult.Unreadable(""));
+        return result(channel, message, pubsubOrderingKey, filtered != null ? filtered : new ReadResult.Unreadable(""));
     }
 
     private Result result(RegisteredChannel channel, Incoming message, String pubsubOrderingKey, ReadResult reading) {

@@ -318,7 +318,8 @@ final class MessageReading {
         Detection bodyless = detection(new LazyEvent(message), Body.unopened());
         Detection detection = opened == null ? bodyless : opened;
         String key = ifReadable(detection::eventKey).orElse(null);
-        String tenantId = ifReadable(() -> Strings.nullToEmpty(detection.tenantId())).orElse(null);
+        String tenantId =
+                ifReadable(() -> Strings.nullToEmpty(detection.tenantId())).orElse(null);
         if (key == null) {
             return new ReadResult.Unreadable(unreadable.error(), Strings.nullToEmpty(tenantId), null);
         }
@@ -329,11 +330,13 @@ final class MessageReading {
         List<EventPayloadInstance> keys = new ArrayList<>();
         if (definition != null) {
             // Protobuf's defaults are no keys.
-            boolean hasValues = ifReadable(() -> !detection.body().hasOnlyDefaults()).orElse(false);
+            boolean hasValues =
+                    ifReadable(() -> !detection.body().hasOnlyDefaults()).orElse(false);
             for (EventPayload field : definition.model().getCorrelationParameters()) {
                 readAlone(field, hasValues ? detection : bodyless, definition, tenantId)
-                        .or(() -> readAlone(field, bodyless, definition, tenantId).filter(
-                                found -> found.getEventPayloadDefinition().isHeader()))
+                        .or(() -> readAlone(field, bodyless, definition, tenantId)
+                                .filter(found ->
+                                        found.getEventPayloadDefinition().isHeader()))
                         .ifPresent(keys::add);
             }
         }
@@ -342,7 +345,9 @@ final class MessageReading {
         return new ReadResult.Unreadable(
                 unreadable.error(),
                 Strings.nullToEmpty(tenantId),
-                definition == null ? event : ifReadable(() -> metadata.addTo(event)).orElse(event));
+                definition == null
+                        ? event
+                        : ifReadable(() -> metadata.addTo(event)).orElse(event));
     }
 
     /** Reads one field, so that no other value of the message can make it fail. */

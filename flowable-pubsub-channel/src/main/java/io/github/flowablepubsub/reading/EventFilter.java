@@ -69,6 +69,7 @@ public record EventFilter(List<Condition> conditions, Body body, Map<String, Str
         String text = value.text();
         // The whitespace around the text of an XML element is usually indentation.
         return texts == null
-                || (text != null && (texts.contains(text) || (value.kind() == Kind.XML_TEXT && texts.contains(text.strip()))));
+                || (text != null
+                        && (texts.contains(text) || (value.kind() == Kind.XML_TEXT && texts.contains(text.strip()))));
     }
 }

@@ -107,11 +107,14 @@ final class FieldSearch {
         for (int i = 0; i < steps.size(); i++) {
             String step = steps.get(i);
             boolean isLast = i == steps.size() - 1;
-            if (!isAnyElement(step) && (isLast || !members.getOrDefault(parent, Set.of()).contains(step))) {
+            if (!isAnyElement(step)
+                    && (isLast || !members.getOrDefault(parent, Set.of()).contains(step))) {
                 String similar = similar(parent, step, loosely);
                 return similar == null
                         ? null
-                        : new Miss(joined(steps.subList(0, i)) + "/" + similar, joined(steps.subList(i + 1, steps.size())));
+                        : new Miss(
+                                joined(steps.subList(0, i)) + "/" + similar,
+                                joined(steps.subList(i + 1, steps.size())));
             }
             parent = child(parent, step);
         }
@@ -122,7 +125,8 @@ final class FieldSearch {
         String similar = indexes.computeIfAbsent(parent, any -> new SimilarNames(undeclared(parent)))
                 .of(step);
         return similar == null && loosely
-                ? NearMiss.closest(step, undeclared(parent), SimilarNames::normalize).orElse(null)
+                ? NearMiss.closest(step, undeclared(parent), SimilarNames::normalize)
+                        .orElse(null)
                 : similar;
     }
 

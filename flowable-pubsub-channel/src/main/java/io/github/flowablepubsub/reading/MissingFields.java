@@ -48,7 +48,9 @@ final class MissingFields {
         this.body = body;
         this.fields = fields;
         Set<String> declared = new HashSet<>();
-        all.stream().filter(field -> !mapping.fields().containsKey(field.getName())).forEach(field -> declared.add(field.getName()));
+        all.stream()
+                .filter(field -> !mapping.fields().containsKey(field.getName()))
+                .forEach(field -> declared.add(field.getName()));
         search = new FieldSearch(fields.stream().map(EventPayload::getName).toList(), declared);
         Set<String> declaredAttributes = new HashSet<>();
         Stream.concat(detected.stream(), all.stream().flatMap(field -> sources(field).stream()))
@@ -81,7 +83,8 @@ final class MissingFields {
         fields.stream()
                 .filter(evenIfAbsent)
                 .forEach(field -> hints.putIfAbsent(
-                        field.getName(), new FieldHint(expected(field) + "; fix the publisher or set mapping.fields", false)));
+                        field.getName(),
+                        new FieldHint(expected(field) + "; fix the publisher or set mapping.fields", false)));
         return hints;
     }
 

@@ -316,6 +316,8 @@ public final class PayloadReader {
     }
 
     private boolean isOfBody(EventPayload field) {
-        return mapping.fields().containsKey(field.getName()) ? !mapping.locations(field).isEmpty() : !field.isNotForBody();
+        return mapping.fields().containsKey(field.getName())
+                ? !mapping.locations(field).isEmpty()
+                : !field.isNotForBody();
     }
 }

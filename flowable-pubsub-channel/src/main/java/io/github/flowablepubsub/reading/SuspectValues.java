@@ -30,7 +30,8 @@ final class SuspectValues {
         } else if (value != null && DebeziumValues.hasPlaceholder(value)) {
             hints.put(
                     name,
-                    name + " has Debezium's " + DebeziumValues.UNAVAILABLE + " in place of a large value that the update"
+                    name + " has Debezium's " + DebeziumValues.UNAVAILABLE
+                            + " in place of a large value that the update"
                             + " has not changed; set the table's REPLICA IDENTITY to FULL");
         } else if (location != null && value != null && body instanceof JsonBody json) {
             if (DebeziumValues.hasInfinity(value, location, json)) {

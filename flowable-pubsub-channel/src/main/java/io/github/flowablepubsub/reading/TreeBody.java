@@ -70,7 +70,8 @@ class TreeBody extends Body {
         if (top == null || !passed.keySet().containsAll(locations)) {
             pass(locations);
         }
-        Map<Location, Selection.Slot> slots = Maps.toMap(locations, location -> Objects.requireNonNull(passed.get(location)));
+        Map<Location, Selection.Slot> slots =
+                Maps.toMap(locations, location -> Objects.requireNonNull(passed.get(location)));
         Map<Location, Value> found = new HashMap<>();
         Map<Long, Object> unclaimed = new HashMap<>();
         slots.forEach((location, slot) -> {

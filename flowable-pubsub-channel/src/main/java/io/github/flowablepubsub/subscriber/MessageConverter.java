@@ -93,7 +93,8 @@ final class MessageConverter {
         if (!(read.reading() instanceof ReadResult.Unreadable unreadable)) {
             return row(channel, incoming, read, content, null);
         }
-        // With the note, the delivery reads the keys again: the message may be readable by then, and must be deduplicated.
+        // With the note, the delivery reads the keys again: the message may be readable by then, and must be
+        // deduplicated.
         return isDirect(channel)
                 ? read.row(channel.id(), incoming, content, Reason.UNREADABLE, unreadable.error())
                 : row(channel, incoming, read, content, "Stored without all of its keys");

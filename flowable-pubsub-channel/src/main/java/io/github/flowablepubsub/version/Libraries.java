@@ -110,7 +110,8 @@ public final class Libraries {
     private static Map<String, String> jars() {
         Map<String, String> versions = new HashMap<>();
         try {
-            for (URL manifest : Collections.list(Libraries.class.getClassLoader().getResources("META-INF/MANIFEST.MF"))) {
+            for (URL manifest :
+                    Collections.list(Libraries.class.getClassLoader().getResources("META-INF/MANIFEST.MF"))) {
                 Matcher jar = JAR.matcher(manifest.toString());
                 if (jar.matches()) {
                     versions.merge(jar.group(1), jar.group(2), Libraries::newer);

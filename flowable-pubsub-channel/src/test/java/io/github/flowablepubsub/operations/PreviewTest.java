@@ -77,7 +77,8 @@ class PreviewTest {
     @Test
     void theTestKitShowsTheSame() {
         lab.start("A-3");
-        TestInbox kit = new TestInbox(lab.server, lab.node.engine.getProcessEngineConfiguration().getDataSource());
+        TestInbox kit = new TestInbox(
+                lab.server, lab.node.engine.getProcessEngineConfiguration().getDataSource());
 
         MessagePreview preview = kit.preview("orders", body("paid", "A-3", "x"), Map.of());
 
@@ -85,12 +86,12 @@ class PreviewTest {
         assertThat(preview.events()).singleElement().satisfies(event -> {
             assertThat(event.key()).isEqualTo("paid");
             assertThat(event.fields()).containsEntry("text", "x");
-            assertThat(event.receivers()).extracting(MessagePreview.Receiver::activity).containsExactly("paid");
+            assertThat(event.receivers())
+                    .extracting(MessagePreview.Receiver::activity)
+                    .containsExactly("paid");
         });
-        assertThat(kit.preview("orders", "{", Map.of()).problem())
-                .contains("not valid JSON");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> kit.preview("order", "{}", Map.of()));
+        assertThat(kit.preview("orders", "{", Map.of()).problem()).contains("not valid JSON");
+        assertThatIllegalArgumentException().isThrownBy(() -> kit.preview("order", "{}", Map.of()));
     }
 
     @Test

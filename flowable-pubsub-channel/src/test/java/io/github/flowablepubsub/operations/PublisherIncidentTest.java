@@ -57,7 +57,10 @@ class PublisherIncidentTest {
             publish("orderUpdates", "'order_id': 'R-" + i + "'");
         }
         deliverCorrect("before");
-        soon().until(() -> lab.inbox.rows("STATE_ = 'PARKED' and CHANNEL_KEY_ = 'orderUpdates'").size() == RENAMED);
+        soon().until(() -> lab.inbox
+                        .rows("STATE_ = 'PARKED' and CHANNEL_KEY_ = 'orderUpdates'")
+                        .size()
+                == RENAMED);
         String error = lab.inbox.rows("REASON_ = 'NO_CORRELATION_VALUE'").get(0).error();
         assertThat(error).contains(snippet(manual, "text: renamed-key"));
 
@@ -69,7 +72,12 @@ class PublisherIncidentTest {
         deliverCorrect("after");
 
         soon().until(() -> lab.done("orderUpdates") == RENAMED + 3);
-        assertThat(lab.node.engine.getRuntimeService().createProcessInstanceQuery().variableValueLike("orderId", "R-%").count())
+        assertThat(lab.node
+                        .engine
+                        .getRuntimeService()
+                        .createProcessInstanceQuery()
+                        .variableValueLike("orderId", "R-%")
+                        .count())
                 .isZero();
     }
 

@@ -59,8 +59,15 @@ class ReadingCostTest {
     @Test
     void overlappingFieldsShareNoMutableNode() {
         Body body = new TreeBody(JsonSource.of("{\"a\": {\"b\": [1]}}"), Limits.NONE);
-        List<EventPayloadInstance> fields =
-                read(body, 3, new Mapping("", Map.of("f0", List.of("/a"), "f1", List.of("/a/b"), "f2", List.of("/a/b")), Set.of(), Set.of()), null);
+        List<EventPayloadInstance> fields = read(
+                body,
+                3,
+                new Mapping(
+                        "",
+                        Map.of("f0", List.of("/a"), "f1", List.of("/a/b"), "f2", List.of("/a/b")),
+                        Set.of(),
+                        Set.of()),
+                null);
 
         FlowableJson.add(fields.get(1).getValue(), null, FlowableJson.array());
         assertThat(fields)
@@ -137,7 +144,11 @@ class ReadingCostTest {
     }
 
     private static String letters(int number) {
-        return "%03d".formatted(number).chars().mapToObj(digit -> Character.toString(digit - '0' + 'a')).collect(Collectors.joining());
+        return "%03d"
+                .formatted(number)
+                .chars()
+                .mapToObj(digit -> Character.toString(digit - '0' + 'a'))
+                .collect(Collectors.joining());
     }
 
     /** Comparing two names allocates, so the bytes count the comparisons. */

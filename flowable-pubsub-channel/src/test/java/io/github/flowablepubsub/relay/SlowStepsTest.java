@@ -133,7 +133,8 @@ class SlowStepsTest {
     @ValueSource(strings = {"afterStore", "afterCorrelation"})
     void theApplicationKeepsConnections(String ack) {
         start(10, settings -> settings.setRelayThreads(16));
-        assertThat(log.all()).anyMatch(line -> line.startsWith("WARN") && line.contains(Setting.RELAY_THREADS + " is 16"));
+        assertThat(log.all())
+                .anyMatch(line -> line.startsWith("WARN") && line.contains(Setting.RELAY_THREADS + " is 16"));
         channel("orders", "{\"ack\": \"" + ack + "\"}", 0);
         publish("orders", "hang", 12);
         assertHanging(8);
