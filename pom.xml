@@ -604,6 +604,8 @@
                 <include>**/operations/Diagram.java</include>
                 <include>**/operations/FailedJob.java</include>
                 <include>**/operations/FailedJobs.java</include>
+                <include>**/operations/FailedMessages.java</include>
+                <include>**/operations/MessageDraft.java</include>
                 <include>**/operations/Progress.java</include>
                 <include>**/operations/EditPreview.java</include>
                 <include>**/operations/InboxBulk.java</include>
@@ -622,6 +624,7 @@
                 <include>**/relay/RelaySettings.java</include>
                 <include>**/relay/RepairResult.java</include>
                 <include>**/server/HttpPublishing.java</include>
+                <include>**/server/MessagePreview.java</include>
                 <include>**/server/MessageOutcome.java</include>
                 <include>**/server/ModelAssertions.java</include>
                 <include>**/server/PubSubExtension.java</include>

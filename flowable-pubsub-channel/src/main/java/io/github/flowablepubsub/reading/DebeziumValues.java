@@ -54,7 +54,7 @@ final class DebeziumValues {
             return "The text is Debezium's " + UNAVAILABLE;
         }
         // A flattened change has no row, so only its padding shows that the text is Base64.
-        boolean decimal = value.kind() == Kind.TEXT && text != null
+        boolean decimal = (value.kind() == Kind.TEXT && text != null)
                 ? SHORT_BASE64.matcher(text).matches() && (isInRow(location) || text.endsWith("="))
                 : value.kind() == Kind.OBJECT && FlowableJson.at(value.json().get(), Location.at("/scale")) != null;
         return decimal && !body.hasConnectSchema()
