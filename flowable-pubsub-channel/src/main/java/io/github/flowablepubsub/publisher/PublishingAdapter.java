@@ -81,6 +81,7 @@ public final class PublishingAdapter implements OutboundEventChannelAdapter<Obje
                     .build();
             publisher.publish(connections, channel, message);
         });
+        SendAttempt.confirmed();
         SendReceipts.confirmed(channel.key(), event.getEventInstance().getEventKey());
     }
 
