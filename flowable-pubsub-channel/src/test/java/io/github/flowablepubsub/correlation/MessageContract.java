@@ -3,12 +3,13 @@ package io.github.flowablepubsub.correlation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.lab.MessageLab;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
@@ -22,11 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MessageContract {
 
-    private final MessageLab lab;
+    /** An event whose only field has this type, and is its correlation parameter. */
+    private static final String TYPED_EVENT =
+            """
+            {"key": "typ-%1$s", "payload": [{"name": "wert", "type": "%1$s", "correlationParameter": true}]}
+            """;
+
+    private final Lab lab;
+    private final RuntimeService runtime;
 
     MessageContract(TestDatabase kind) {
         JavaDelegate failing = MessageContract::fail;
-        lab = new MessageLab(kind, Map.of("scheitern", failing));
+        lab = Lab.start(kind, Map.of("scheitern", failing));
+        runtime = lab.node.engine.getRuntimeService();
     }
 
     private static void fail(DelegateExecution execution) {
@@ -35,8 +44,8 @@ abstract class MessageContract {
 
     @BeforeAll
     void start() {
-        lab.process("p1").process("p2");
-        lab.channel("eins", "p1", "{}").channel("sofort", "p1", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
+        lab.deployMessageReceiver("p1").deployMessageReceiver("p2");
+        lab.messageChannel("eins", "p1", "{}").messageChannel("sofort", "p1", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
     }
 
     @AfterAll
@@ -45,19 +54,19 @@ abstract class MessageContract {
     }
 
     private long tasks(String instance) {
-        return lab.lab.tasks(instance);
+        return lab.tasks(instance);
     }
 
     private String order(String process, String id) {
-        return lab.lab.startOrder(process, id);
+        return lab.startOrder(process, id);
     }
 
     @Test
-    void anInstanceThatWaitsGetsIt_withTheEventsFieldsAsVariables() {
+    void aWaitingInstanceGetsTheEventsFieldsAsVariables() {
         String instance = order("p1", "m1");
         String other = order("p1", "m1-anderer");
         String otherProcess = order("p2", "m1");
-        InboxTable.Row row = lab.publish("eins", "m1", "DONE");
+        InboxTable.Row row = lab.complete("eins", "m1", "DONE");
         assertThat(row.attempts()).isEqualTo(1);
         assertThat(row.correlationKey()).isEqualTo("m1");
         assertThat(tasks(instance)).isEqualTo(1);
@@ -66,8 +75,8 @@ abstract class MessageContract {
     }
 
     @Test
-    void anEarlyOneWaitsForTheSubscription() {
-        InboxTable.Row row = lab.publish("eins", "m2", "WAITING");
+    void anEarlyMessageWaitsForTheSubscription() {
+        InboxTable.Row row = lab.complete("eins", "m2", "WAITING");
         assertThat(row.reason()).isEqualTo("NO_MATCH");
         assertThat(row.error())
                 .contains("No subscription for message AuftragAbgeschlossen of process p1 with the event's value in")
@@ -81,26 +90,26 @@ abstract class MessageContract {
     }
 
     @Test
-    void anEarlyOneWaitsForTheVariable() {
-        String instance = lab.start("p1", Map.of());
-        InboxTable.Row row = lab.publish("eins", "m3", "WAITING");
-        lab.runtime.setVariable(instance, "auftragId", "m3-noch-nicht");
-        lab.runtime.setVariable(instance, "auftragId", "m3");
+    void anEarlyMessageWaitsForTheVariable() {
+        String instance = lab.startProcess("p1", Map.of());
+        InboxTable.Row row = lab.complete("eins", "m3", "WAITING");
+        runtime.setVariable(instance, "auftragId", "m3-noch-nicht");
+        runtime.setVariable(instance, "auftragId", "m3");
         lab.done(row);
         assertThat(tasks(instance)).isEqualTo(1);
     }
 
     /** As after a crash: the engine's tables say that there is a receiver, and nobody was told. */
     @Test
-    void aReceiverThatNobodyHeardOfIsFoundByHousekeeping() {
+    void theSweepFindsAReceiverWhoseWakeUpWasLost() {
         String instance = order("p1", "m4-falsch");
-        InboxTable.Row row = lab.publish("eins", "m4", "WAITING");
-        InboxTable.Row other = lab.publish("eins", "m4-anderer", "WAITING");
-        lab.lab.database.update("update ACT_RU_VARIABLE set TEXT_ = 'm4' where NAME_ = 'auftragId' and"
+        InboxTable.Row row = lab.complete("eins", "m4", "WAITING");
+        InboxTable.Row other = lab.complete("eins", "m4-anderer", "WAITING");
+        lab.database.update("update ACT_RU_VARIABLE set TEXT_ = 'm4' where NAME_ = 'auftragId' and"
                 + " PROC_INST_ID_ = '" + instance + "'");
         lab.done(row);
         assertThat(tasks(instance)).isEqualTo(1);
-        assertThat(lab.lab.inbox.rows("ID_ = " + other.id()).get(0).attempts())
+        assertThat(lab.inbox.rows("ID_ = " + other.id()).get(0).attempts())
                 .as("the others are left alone")
                 .isEqualTo(1);
     }
@@ -116,9 +125,10 @@ abstract class MessageContract {
     })
     void valueAndTypeAreCompared(String type, String json, String variable) {
         String key = "typ-" + type;
-        lab.typedEvent(type).process(key).channel(key, key, "wert", "{}", "{\"fixedValue\": \"%s\"}".formatted(key));
+        lab.node.deployEvents(Map.of(type + ".event", TYPED_EVENT.formatted(type)));
+        lab.deployMessageReceiver(key).messageChannel(key, key, "wert", "{}", "{\"fixedValue\": \"%s\"}".formatted(key));
         for (Object value : new Object[] {"4711", 4711L, 4712, 4712L, 4713, 4713L, 47.5, 48.5, true, false, "true"}) {
-            lab.start(
+            lab.startProcess(
                     key,
                     Map.of(
                             "wert",
@@ -126,16 +136,16 @@ abstract class MessageContract {
                             "name",
                             value + " as " + value.getClass().getSimpleName().toLowerCase(Locale.ROOT)));
         }
-        String id = lab.lab.publish(key, "{\"wert\": " + json + "}");
-        lab.lab.inbox.messageInState(id, "DONE");
-        assertThat(lab.runtime
+        String id = lab.publish(key, "{\"wert\": " + json + "}");
+        lab.inbox.messageInState(id, "DONE");
+        assertThat(runtime
                         .createProcessInstanceQuery()
                         .processDefinitionKey(key)
                         .variableValueEquals("name", variable)
                         .singleResult()
                         .getId())
                 .as("the one that has moved")
-                .isEqualTo(lab.lab
+                .isEqualTo(lab
                         .node
                         .engine
                         .getTaskService()
@@ -146,31 +156,31 @@ abstract class MessageContract {
     }
 
     @Test
-    void whatIsLocalToAnExecutionDoesNotCount() {
-        lab.deploy("lokal", MessageLab.chainOf(MessageLab.receive("warten"), Models.userTask("danach")));
-        lab.channel("lokal", "lokal", "{}");
-        String instance = lab.start("lokal", Map.of());
-        String execution = lab.runtime
+    void aLocalVariableDoesNotMatch() {
+        lab.deployWithMessage("lokal", Models.chainOf(Models.catchMessage("warten"), Models.userTask("danach")));
+        lab.messageChannel("lokal", "lokal", "{}");
+        String instance = lab.startProcess("lokal", Map.of());
+        String execution = runtime
                 .createExecutionQuery()
                 .processInstanceId(instance)
                 .activityId("warten")
                 .singleResult()
                 .getId();
-        lab.runtime.setVariableLocal(execution, "auftragId", "m5");
-        InboxTable.Row row = lab.publish("lokal", "m5", "WAITING");
-        lab.runtime.setVariable(instance, "anderes", "m5");
-        lab.runtime.removeVariableLocal(execution, "auftragId");
-        lab.runtime.setVariable(instance, "auftragId", "m5");
+        runtime.setVariableLocal(execution, "auftragId", "m5");
+        InboxTable.Row row = lab.complete("lokal", "m5", "WAITING");
+        runtime.setVariable(instance, "anderes", "m5");
+        runtime.removeVariableLocal(execution, "auftragId");
+        runtime.setVariable(instance, "auftragId", "m5");
         assertThat(lab.done(row).attempts()).isEqualTo(2);
     }
 
     @Test
     void aSuspendedInstanceIsWaitedFor() {
         String instance = order("p1", "m7");
-        lab.runtime.suspendProcessInstanceById(instance);
-        InboxTable.Row row = lab.publish("sofort", "m7", "WAITING");
+        runtime.suspendProcessInstanceById(instance);
+        InboxTable.Row row = lab.complete("sofort", "m7", "WAITING");
         assertThat(row.reason()).isEqualTo("SUSPENDED");
-        lab.runtime.activateProcessInstanceById(instance);
+        runtime.activateProcessInstanceById(instance);
         // The wake-up of the start may come as late as this, and look while the instance is still suspended.
         assertThat(lab.done(row).attempts()).isBetween(2, 3);
         assertThat(tasks(instance)).isEqualTo(1);
@@ -178,14 +188,14 @@ abstract class MessageContract {
 
     @Test
     void theProcessesFailureRollsBackItsVariables() {
-        lab.deploy("scheitert", MessageLab.chainOf(MessageLab.receive("warten"), Models.service("tun", "scheitern")));
-        lab.channel("scheitert", "scheitert", "{\"retry\": {\"giveUpAfter\": \"PT0S\"}}");
+        lab.deployWithMessage("scheitert", Models.chainOf(Models.catchMessage("warten"), Models.service("tun", "scheitern")));
+        lab.messageChannel("scheitert", "scheitert", "{\"retry\": {\"giveUpAfter\": \"PT0S\"}}");
         String instance = order("scheitert", "m9");
-        InboxTable.Row row = lab.publish("scheitert", "m9", "PARKED");
+        InboxTable.Row row = lab.complete("scheitert", "m9", "PARKED");
         assertThat(row.reason()).isEqualTo("PROCESS_FAILED");
         assertThat(row.error()).contains("kaputt");
-        assertThat(lab.runtime.getVariable(instance, "erledigtePositionen")).isNull();
-        assertThat(lab.lab.database.count(
+        assertThat(runtime.getVariable(instance, "erledigtePositionen")).isNull();
+        assertThat(lab.database.count(
                         "ACT_RU_EVENT_SUBSCR", "EVENT_TYPE_ = 'message' and PROC_INST_ID_ = '" + instance + "'"))
                 .isEqualTo(1);
     }
@@ -193,7 +203,7 @@ abstract class MessageContract {
     /** Boundary event, event-based gateway, event sub-process. */
     @ParameterizedTest
     @CsvSource({"grenze", "auswahl", "ereignis"})
-    void everythingThatReceivesMessages(String process) {
+    void boundaryEventsGatewaysAndEventSubProcessesReceiveMessages(String process) {
         String message = "<messageEventDefinition messageRef=\"m\"/>";
         Map<String, String> contents = new HashMap<>();
         contents.put(
@@ -204,7 +214,7 @@ abstract class MessageContract {
         contents.put(
                 "auswahl",
                 "<startEvent id=\"s\"/><eventBasedGateway id=\"g\"/>" + Models.flow("s", "g")
-                        + MessageLab.receive("r") + Models.flow("g", "r")
+                        + Models.catchMessage("r") + Models.flow("g", "r")
                         + "<intermediateCatchEvent id=\"z\"><timerEventDefinition><timeDuration>P1D</timeDuration>"
                         + "</timerEventDefinition></intermediateCatchEvent>" + Models.flow("g", "z")
                         + Models.flow("r", "danach") + Models.userTask("danach") + Models.flow("z", "ende")
@@ -215,10 +225,10 @@ abstract class MessageContract {
                         + "<subProcess id=\"e\" triggeredByEvent=\"true\"><startEvent id=\"es\" isInterrupting=\"true\">"
                         + message + "</startEvent>" + Models.flow("es", "danach") + Models.userTask("danach")
                         + "</subProcess>");
-        lab.deploy(process, String.valueOf(contents.get(process))).channel(process, process, "{}");
+        lab.deployWithMessage(process, String.valueOf(contents.get(process))).messageChannel(process, process, "{}");
         String instance = order(process, "m12");
-        lab.publish(process, "m12", "DONE");
-        assertThat(lab.lab
+        lab.complete(process, "m12", "DONE");
+        assertThat(lab
                         .node
                         .engine
                         .getTaskService()

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.correlation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.StatementCost;
 import io.github.flowablepubsub.store.EngineMapper;
@@ -37,7 +36,7 @@ class MessageCostTest {
         assertThat(Files.readString(Path.of("../docs/modelling.md"))).contains(INDEX);
         try (InboxBench bench = new InboxBench(TestDatabase.POSTGRES)) {
             bench.node.deployProcess(
-                    MessageLab.definitions("p", MessageLab.chainOf(MessageLab.receive("w"), Models.userTask("t"))));
+                    Models.withMessage("p", Models.chainOf(Models.catchMessage("w"), Models.userTask("t"))));
             StatementCost cost = new StatementCost(bench);
             String instance = start(bench, 0, FEW);
             long few = lookUp(cost);
@@ -72,7 +71,7 @@ class MessageCostTest {
 
     private static long lookUp(StatementCost cost) {
         Map<String, @Nullable Object> parameters = new HashMap<>(
-                Map.of("messageName", MessageLab.MESSAGE, "processDefinitionKey", "p", "variable", "auftragId"));
+                Map.of("messageName", Models.MESSAGE, "processDefinitionKey", "p", "variable", "auftragId"));
         parameters.put("value", VariableValue.of("k7"));
         parameters.put("tenantId", null);
         return cost.of(EngineMapper.class, "receivers", parameters);

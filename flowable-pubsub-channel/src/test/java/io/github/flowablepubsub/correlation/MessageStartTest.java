@@ -3,7 +3,7 @@ package io.github.flowablepubsub.correlation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.lab.MessageLab;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
@@ -26,8 +26,8 @@ class MessageStartTest {
     private static final String START = "<startEvent id=\"s\"><messageEventDefinition messageRef=\"m\"/></startEvent>";
 
     private final Gate gate = new Gate();
-    private final MessageLab lab = new MessageLab(TestDatabase.H2, Map.of("schranke", gate));
-    private final RuntimeService runtime = lab.runtime;
+    private final Lab lab = Lab.start(TestDatabase.H2, Map.of("schranke", gate));
+    private final RuntimeService runtime = lab.node.engine.getRuntimeService();
 
     /** Holds a delivery back. */
     private static final class Gate implements JavaDelegate {
@@ -51,7 +51,7 @@ class MessageStartTest {
 
     @BeforeAll
     void start() {
-        lab.process("niemand").channel("frei", "niemand", "{}");
+        lab.deployMessageReceiver("niemand").messageChannel("frei", "niemand", "{}");
     }
 
     @AfterAll
@@ -69,13 +69,13 @@ class MessageStartTest {
     /** One message name has one start event in the engine, so that all about it is one test. */
     @Test
     void aMessageStartsAnInstance_unlessOneWaitsForIt() {
-        lab.channel("starten", "starter", "{}");
-        InboxTable.Row early = lab.publish("starten", "s1", "WAITING");
-        lab.deploy(
+        lab.messageChannel("starten", "starter", "{}");
+        InboxTable.Row early = lab.complete("starten", "s1", "WAITING");
+        lab.deployWithMessage(
                 "starter",
                 START
                         + Models.flow("s", "w")
-                        + MessageLab.receive("w")
+                        + Models.catchMessage("w")
                         + Models.flow("w", "danach")
                         + Models.userTask("danach"));
         lab.done(early);
@@ -84,34 +84,34 @@ class MessageStartTest {
         assertThat(lab.variable(first, "auftragId")).isEqualTo("s1");
         assertThat(lab.variable(first, "erledigtePositionen")).isEqualTo(7);
 
-        lab.publish("starten", "s1", "DONE");
-        assertThat(lab.lab.tasks(first)).as("it waits for the same message").isEqualTo(1);
+        lab.complete("starten", "s1", "DONE");
+        assertThat(lab.tasks(first)).as("it waits for the same message").isEqualTo(1);
         assertThat(instances("starter")).hasSize(1);
 
-        lab.publish("starten", "s1", "DONE");
+        lab.complete("starten", "s1", "DONE");
         assertThat(instances("starter")).as("it waits no longer").hasSize(2);
 
-        lab.lab.node.engine.getRepositoryService().suspendProcessDefinitionByKey("starter");
-        InboxTable.Row row = lab.publish("starten", "s2", "WAITING");
+        lab.node.engine.getRepositoryService().suspendProcessDefinitionByKey("starter");
+        InboxTable.Row row = lab.complete("starten", "s2", "WAITING");
         assertThat(row.reason()).isEqualTo("SUSPENDED");
-        lab.lab.node.engine.getRepositoryService().activateProcessDefinitionByKey("starter");
+        lab.node.engine.getRepositoryService().activateProcessDefinitionByKey("starter");
         assertThat(lab.done(row).attempts()).isEqualTo(2);
         assertThat(instances("starter")).hasSize(3);
 
-        String without = lab.lab.publish("starten", "{\"erledigtePositionen\": 1}");
-        lab.lab.inbox.messageInState(without, "DONE");
+        String without = lab.publish("starten", "{\"erledigtePositionen\": 1}");
+        lab.inbox.messageInState(without, "DONE");
         assertThat(instances("starter"))
                 .as("without a value only a start is left")
                 .hasSize(4);
 
-        InboxTable.Row other = lab.publish("frei", "s1", "WAITING");
+        InboxTable.Row other = lab.complete("frei", "s1", "WAITING");
         assertThat(other.reason()).as("of another process").isEqualTo("NO_MATCH");
     }
 
     @Test
     void withoutAValueNothingMatches() {
-        String id = lab.lab.publish("frei", "{\"erledigtePositionen\": 1}");
-        InboxTable.Row row = lab.lab.inbox.messageInState(id, "PARKED");
+        String id = lab.publish("frei", "{\"erledigtePositionen\": 1}");
+        InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
         assertThat(row.reason()).isEqualTo("NO_CORRELATION_VALUE");
         assertThat(row.error())
                 .contains("no value for correlation parameter auftragId to compare with variable auftragId")
@@ -119,10 +119,10 @@ class MessageStartTest {
     }
 
     private InboxTable.Row parked(String event, String payload, String body) {
-        lab.lab.node.deployEvents(
+        lab.node.deployEvents(
                 Map.of(event + ".event", "{\"key\": \"%s\", \"payload\": [%s]}".formatted(event, payload)));
-        lab.channel(event, "niemand", "auftragId", "{}", "{\"fixedValue\": \"%s\"}".formatted(event));
-        return lab.lab.inbox.messageInState(lab.lab.publish(event, body), "PARKED");
+        lab.messageChannel(event, "niemand", "auftragId", "{}", "{\"fixedValue\": \"%s\"}".formatted(event));
+        return lab.inbox.messageInState(lab.publish(event, body), "PARKED");
     }
 
     @Test
@@ -156,7 +156,7 @@ class MessageStartTest {
         assertThat(json.reason()).isEqualTo("UNREADABLE");
         assertThat(json.error()).contains("neither string, integer, long, double nor boolean, but a ");
         String text = "{\"auftragId\": \"" + "x".repeat(4001) + "\"}";
-        InboxTable.Row tooLong = lab.lab.inbox.messageInState(lab.lab.publish("frei", text), "PARKED");
+        InboxTable.Row tooLong = lab.inbox.messageInState(lab.publish("frei", text), "PARKED");
         assertThat(tooLong.reason()).isEqualTo("UNREADABLE");
         assertThat(tooLong.error()).contains("a text of 4001 characters, at most 4000 are possible");
     }
@@ -165,24 +165,24 @@ class MessageStartTest {
     @Test
     void aLongValueWakesItsMessage() {
         String value = " " + "x".repeat(1000) + " ";
-        InboxTable.Row row = lab.publish("frei", value, "WAITING");
-        String instance = lab.lab.startOrder("niemand", value);
+        InboxTable.Row row = lab.complete("frei", value, "WAITING");
+        String instance = lab.startOrder("niemand", value);
         lab.done(row);
-        assertThat(lab.lab.tasks(instance)).isEqualTo(1);
+        assertThat(lab.tasks(instance)).isEqualTo(1);
     }
 
     @Test
     void theEventsTenantIsTheReceivers() {
-        lab.lab.server.createTopic("mandant");
-        lab.lab.server.createSubscription("mandant-sub", "mandant");
-        lab.lab
+        lab.server.createTopic("mandant");
+        lab.server.createSubscription("mandant-sub", "mandant");
+        lab
                 .node
                 .events()
                 .createDeployment()
                 .tenantId("acme")
                 .addEventDefinition("m.event", Models.event("mandantenEreignis"))
                 .deploy();
-        lab.lab.node.deployEvents(
+        lab.node.deployEvents(
                 Map.of(
                         "mandant.channel",
                         Models.channel(
@@ -194,9 +194,9 @@ class MessageStartTest {
                         , "channelEventTenantIdDetection": {"fixedValue": "acme"}, "correlation":
                         {"messageName": "AuftragAbgeschlossen", "processDefinitionKey": "niemand", "variable": "auftragId"}
                         """)));
-        String ofNobody = lab.lab.startOrder("niemand", "t1");
-        InboxTable.Row row = lab.publish("mandant", "t1", "WAITING");
-        lab.lab
+        String ofNobody = lab.startOrder("niemand", "t1");
+        InboxTable.Row row = lab.complete("mandant", "t1", "WAITING");
+        lab
                 .node
                 .engine
                 .getRepositoryService()
@@ -204,25 +204,25 @@ class MessageStartTest {
                 .tenantId("acme")
                 .addString(
                         "niemand.bpmn20.xml",
-                        MessageLab.definitions(
-                                "niemand", MessageLab.chainOf(MessageLab.receive("w"), Models.userTask("d"))))
+                        Models.withMessage(
+                                "niemand", Models.chainOf(Models.catchMessage("w"), Models.userTask("d"))))
                 .deploy();
         String ofAcme = runtime.startProcessInstanceByKeyAndTenantId("niemand", Map.of("auftragId", "t1"), "acme")
                 .getId();
         lab.done(row);
-        assertThat(lab.lab.tasks(ofNobody)).isZero();
-        assertThat(lab.lab.tasks(ofAcme)).isEqualTo(1);
+        assertThat(lab.tasks(ofNobody)).isZero();
+        assertThat(lab.tasks(ofAcme)).isEqualTo(1);
     }
 
     @Test
     void aMessageWhoseReceiverVanishesDuringDeliveryWaits() {
-        lab.deploy("weg", MessageLab.chainOf(MessageLab.receive("w"), Models.service("tun", "schranke")));
-        lab.channel("weg", "weg", "{}");
-        String instance = lab.lab.startOrder("weg", "g1");
-        String id = lab.lab.publish("weg", Models.completion("g1", 1));
+        lab.deployWithMessage("weg", Models.chainOf(Models.catchMessage("w"), Models.service("tun", "schranke")));
+        lab.messageChannel("weg", "weg", "{}");
+        String instance = lab.startOrder("weg", "g1");
+        String id = lab.publish("weg", Models.completion("g1", 1));
         Gate.await(gate.entered);
         runtime.deleteProcessInstance(instance, "weg damit");
         gate.open.countDown();
-        assertThat(lab.lab.inbox.messageInState(id, "WAITING").reason()).isEqualTo("NO_MATCH");
+        assertThat(lab.inbox.messageInState(id, "WAITING").reason()).isEqualTo("NO_MATCH");
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.BillingLab;
-import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.Map;
@@ -20,11 +19,11 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MigrationTest {
 
-    private static final String RECEIVE_TASK = MessageLab.chainOf(
+    private static final String RECEIVE_TASK = Models.chainOf(
             "<receiveTask id=\"wait\" name=\"Wait\">" + Models.eventOf("paid") + "</receiveTask>",
             Models.userTask("after"));
 
-    private static final String MESSAGE_BOUNDARY = MessageLab.chainOf(Models.userTask("work"))
+    private static final String MESSAGE_BOUNDARY = Models.chainOf(Models.userTask("work"))
             + "<boundaryEvent id=\"wait\" attachedToRef=\"work\"><messageEventDefinition messageRef=\"m\"/></boundaryEvent>"
             + Models.flow("wait", "after")
             + Models.userTask("after");
@@ -137,7 +136,7 @@ class MigrationTest {
                 """
                 , "correlation": {"messageName": "%s", "processDefinitionKey": "%s", "variable": "auftragId"}
                 """
-                        .formatted(MessageLab.MESSAGE, key);
+                        .formatted(Models.MESSAGE, key);
         lab.node.deployEvents(Map.of(
                 key + ".channel", Models.channel(key, key + "-sub", "{}", "{\"fixedValue\": \"paid\"}", correlation)));
     }
@@ -153,7 +152,7 @@ class MigrationTest {
     }
 
     private ProcessDefinition deploy(String key, String content) {
-        lab.node.deployProcess(MessageLab.definitions(key, content));
+        lab.node.deployProcess(Models.withMessage(key, content));
         return repository
                 .createProcessDefinitionQuery()
                 .processDefinitionKey(key)

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -78,11 +77,11 @@ final class PolicyLab implements AutoCloseable {
 
     /** Processes that know nothing of the event registry. */
     private void messages() {
-        String waits = MessageLab.chainOf(MessageLab.receive("warten"), Models.userTask("danach"));
-        lab.node.deployProcess(MessageLab.definitions(MESSAGE, waits));
+        String waits = Models.chainOf(Models.catchMessage("warten"), Models.userTask("danach"));
+        lab.node.deployProcess(Models.withMessage(MESSAGE, waits));
         String start = "<startEvent id=\"s\"><messageEventDefinition messageRef=\"m\"/></startEvent>"
                 + Models.userTask("t") + Models.flow("s", "t");
-        lab.node.deployProcess(MessageLab.definitions(MESSAGE_START, start).replace(MessageLab.MESSAGE, MESSAGE_START));
+        lab.node.deployProcess(Models.withMessage(MESSAGE_START, start).replace(Models.MESSAGE, MESSAGE_START));
     }
 
     private static String startedBy(String event, String more) {
@@ -99,7 +98,7 @@ final class PolicyLab implements AutoCloseable {
 
     /** The same, for plain BPMN messages of this process. */
     Case messageChannel(String key, String policy, String process) {
-        String message = process.equals(MESSAGE) ? MessageLab.MESSAGE : process;
+        String message = process.equals(MESSAGE) ? Models.MESSAGE : process;
         return channel(
                 key,
                 policy,

@@ -11,6 +11,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -107,9 +108,38 @@ public final class Lab implements AutoCloseable {
     }
 
     public Lab channel(String key, String policy, String keyDetection, SubscriptionOptions options) {
+        return channel(key, policy, keyDetection, options, "");
+    }
+
+    /** A channel that delivers {@link Models#MESSAGE} to instances of this process, by their variable {@code auftragId}. */
+    public Lab messageChannel(String key, String process, String policy) {
+        return messageChannel(key, process, "auftragId", policy, FIXED);
+    }
+
+    public Lab messageChannel(String key, String process, String variable, String policy, String keyDetection) {
+        String correlation =
+                """
+                , "correlation": {"messageName": "%s", "processDefinitionKey": "%s", "variable": "%s"}
+                """
+                        .formatted(Models.MESSAGE, process, variable);
+        return channel(key, policy, keyDetection, SubscriptionOptions.DEFAULT, correlation);
+    }
+
+    private Lab channel(String key, String policy, String keyDetection, SubscriptionOptions options, String more) {
         server.createTopic(key);
         server.createSubscription(key + "-sub", key, options);
-        node.deployEvents(Map.of(key + ".channel", Models.channel(key, key + "-sub", policy, keyDetection, "")));
+        node.deployEvents(Map.of(key + ".channel", Models.channel(key, key + "-sub", policy, keyDetection, more)));
+        return this;
+    }
+
+    /** Deploys a process that waits for {@link Models#MESSAGE}, and then has a task. */
+    public Lab deployMessageReceiver(String key) {
+        return deployWithMessage(key, Models.chainOf(Models.catchMessage("warten"), Models.userTask("danach")));
+    }
+
+    /** Deploys a process whose content may refer to {@link Models#MESSAGE} as {@code m}. */
+    public Lab deployWithMessage(String key, String content) {
+        node.deployProcess(Models.withMessage(key, content));
         return this;
     }
 
@@ -121,12 +151,34 @@ public final class Lab implements AutoCloseable {
         return server.publish(topic, body, attributes, "");
     }
 
+    /** Publishes the completion of an order, and waits until its row is in this state. */
+    public InboxTable.Row complete(String topic, String auftragId, String state) {
+        return inbox.messageInState(publish(topic, Models.completion(auftragId, 7)), state);
+    }
+
+    /** Waits until the row is delivered, and checks that it has left no match keys. */
+    public InboxTable.Row done(InboxTable.Row row) {
+        InboxTable.Row done = inbox.messageInState(row.messageId(), "DONE");
+        if (database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + row.id()) != 0) {
+            throw new AssertionError("Match keys are left of " + done);
+        }
+        return done;
+    }
+
     /** Starts an instance that has the order's id as variable; returns its id. */
     public String startOrder(String processKey, String auftragId) {
+        return startProcess(processKey, Map.of("auftragId", auftragId));
+    }
+
+    public String startProcess(String processKey, Map<String, Object> variables) {
         return node.engine
                 .getRuntimeService()
-                .startProcessInstanceByKey(processKey, Map.of("auftragId", auftragId))
+                .startProcessInstanceByKey(processKey, variables)
                 .getId();
+    }
+
+    public Object variable(String instance, String name) {
+        return Objects.requireNonNull(node.engine.getRuntimeService().getVariable(instance, name), name);
     }
 
     /** Open tasks of one instance. */

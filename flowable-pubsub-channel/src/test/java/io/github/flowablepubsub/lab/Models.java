@@ -7,6 +7,9 @@ public final class Models {
 
     private Models() {}
 
+    /** The name of the plain BPMN message that {@link #withMessage} declares. */
+    public static final String MESSAGE = "AuftragAbgeschlossen";
+
     public static final String EVENT =
             """
             {"key": "auftragAbgeschlossen", "name": "Auftrag abgeschlossen",
@@ -78,6 +81,11 @@ public final class Models {
 
     /** A process of these elements, one after the other, each with its id as its first attribute. */
     public static String chain(String key, String... elements) {
+        return definitions(key, chainOf(elements));
+    }
+
+    /** The content of such a process. */
+    public static String chainOf(String... elements) {
         StringBuilder steps = new StringBuilder("<startEvent id=\"start\"/>");
         String previous = "start";
         for (String element : elements) {
@@ -86,11 +94,7 @@ public final class Models {
             steps.append(element).append(flow(previous, id));
             previous = id;
         }
-        return definitions(
-                key,
-                steps.append("<endEvent id=\"end\"/>")
-                        .append(flow(previous, "end"))
-                        .toString());
+        return steps + "<endEvent id=\"end\"/>" + flow(previous, "end");
     }
 
     public static String flow(String from, String to) {
@@ -105,6 +109,24 @@ public final class Models {
                 </definitions>
                 """
                 .formatted(key, content);
+    }
+
+    /** A process whose content may refer to {@link #MESSAGE} as {@code m}. */
+    public static String withMessage(String key, String content) {
+        return """
+                <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+                    xmlns:flowable="http://flowable.org/bpmn" targetNamespace="test">
+                  <message id="m" name="%s"/>
+                  <process id="%s">%s</process>
+                </definitions>
+                """
+                .formatted(MESSAGE, key, content);
+    }
+
+    /** Waits for {@link #MESSAGE}. */
+    public static String catchMessage(String id) {
+        return "<intermediateCatchEvent id=\"%s\"><messageEventDefinition messageRef=\"m\"/></intermediateCatchEvent>"
+                .formatted(id);
     }
 
     public static String userTask(String id) {

@@ -7,7 +7,6 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
@@ -52,8 +51,8 @@ class ReceiverChoiceTest {
         lab.node.deployEvents(Map.of("s.event", Models.event("schritt")));
         lab.node.deployProcess(Models.chain(
                 "schritte", Models.catchEvent("w", "schritt"), Models.service("s", "schritt"), Models.userTask("t")));
-        lab.node.deployProcess(MessageLab.definitions(
-                "schlicht", MessageLab.chainOf(MessageLab.receive("warten"), Models.userTask("danach"))));
+        lab.node.deployProcess(Models.withMessage(
+                "schlicht", Models.chainOf(Models.catchMessage("warten"), Models.userTask("danach"))));
         lab.channel("sofort", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
         lab.channel("schritt", "{}", "{\"fixedValue\": \"schritt\"}");
         lab.server.createTopic("schlicht");
@@ -62,7 +61,7 @@ class ReceiverChoiceTest {
                 """
                 , "correlation": {"messageName": "%s", "processDefinitionKey": "schlicht", "variable": "auftragId"}
                 """
-                        .formatted(MessageLab.MESSAGE);
+                        .formatted(Models.MESSAGE);
         lab.node.deployEvents(
                 Map.of("schlicht.channel", Models.channel("schlicht", "schlicht-sub", "{}", Lab.FIXED, correlation)));
     }

@@ -8,7 +8,6 @@ import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.MessageLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -75,8 +74,8 @@ class SharedSubscriptionTest {
                 """
                 , "correlation": {"messageName": "%s", "processDefinitionKey": "order", "variable": "auftragId"}
                 """;
-        channel("orders", UNORDERED, correlation.formatted(MessageLab.MESSAGE));
-        node.deployProcess(MessageLab.definitions("order", MessageLab.chainOf(MessageLab.receive("wait"))));
+        channel("orders", UNORDERED, correlation.formatted(Models.MESSAGE));
+        node.deployProcess(Models.withMessage("order", Models.chainOf(Models.catchMessage("wait"))));
 
         assertLinear(i -> "4711", this::startOneAfterAnother);
     }
