@@ -86,8 +86,17 @@ public final class KeyReader {
                         channel, message, retainedAs == null ? eventKey -> retainedAs = Keys.indexed(eventKey) : null);
         filtered = reading instanceof ReadResult.Filtered dropped ? dropped : null;
         Result result = result(channel, message, pubsubOrderingKey, reading);
-        // An unreadable message takes no deduplication key, so that a corrected copy does not conflict with it.
-        return reading instanceof ReadResult.Unreadable ? new Result(reading, result.keys(), null, "") : result;
+        return takesDeduplicationKey(reading) ? result : new Result(reading, result.keys(), null, "");
+    }
+
+    /**
+     * An unreadable message would block its corrected copy, and a message for others one of the channel's own. What a
+     * bean has dropped does take its key, because the bean's verdict also stands for copies.
+     */
+    private static boolean takesDeduplicationKey(ReadResult reading) {
+        return reading instanceof ReadResult.Filtered dropped
+                ? dropped.condition() == null
+                : !(reading instanceof ReadResult.Unreadable);
     }
 
     /** Returns only the keys that can be derived without reading the message's body. */

@@ -124,6 +124,18 @@ class PublisherIncidentTest {
         assertThat(lab.message(foreign.messageId(), "DISCARDED").reason()).isEqualTo("FILTERED");
     }
 
+    @Test
+    void aFilteredMessageTakesNoDeduplicationKey() {
+        String policy = "{'deduplication': {'key': 'attribute:id', 'onConflict': 'ignore'}}";
+        lab.channel("numbered", policy);
+        deploy("numbered", policy, "'eventFilter': [{'path': '/orderId'}]");
+        start("N-1");
+        Map<String, String> id = Map.of("id", "7");
+
+        lab.message(lab.server.publish("numbered", "{\"budget\": 1}", id), "DISCARDED");
+        lab.message(lab.server.publish("numbered", "{\"type\": \"settled\", \"orderId\": \"N-1\"}", id), "DONE");
+    }
+
     private void deliverCorrect(String order) {
         start(order);
         lab.message(publish("orderUpdates", "'orderId': '" + order + "'"), "DONE");
