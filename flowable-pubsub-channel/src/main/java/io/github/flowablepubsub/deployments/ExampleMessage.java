@@ -7,7 +7,6 @@ import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.Source;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -26,59 +25,45 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         String key = event.origin().key();
         boolean xml = channel.deserializerType().equals("xml");
         boolean raw = channel.deserializerType().equals("raw");
-        Map<String, String> attributes = new LinkedHashMap<>();
-        Map<Location, Object> body = new LinkedHashMap<>();
 
+        // Later values replace earlier ones.
+        Map<Source, Object> values = new LinkedHashMap<>();
+        channel.eventFilter().stream()
+                .filter(condition -> condition.in() == null)
+                .forEach(condition -> values.put(Source.of(condition.path()), "text"));
         Mapping mapping = channel.mapping(key);
         for (EventPayload field : event.model().getPayload()) {
-            if (field.isFullPayload() || channel.isMetadata(field.getName())) {
-                continue;
+            if (!field.isFullPayload() && !channel.isMetadata(field.getName())) {
+                values.put(mapping.firstSource(field, raw), value(field));
             }
-            List<String> paths = mapping.fields().get(field.getName());
-            if (paths != null) {
-                put(paths.get(0), value(field), attributes, body);
-            } else if (field.isHeader() || raw) {
-                attributes.put(field.getName(), value(field).toString());
-            } else {
-                body.put(new Location(mapping.root(), field.getName()), value(field));
+        }
+        for (ChannelConfig.FilterCondition condition : channel.eventFilter()) {
+            if (condition.in() != null) {
+                values.put(Source.of(condition.path()), condition.in().get(0));
             }
         }
         ChannelConfig.KeyDetection detection = channel.channelEventKeyDetection();
         if (channel.eventKeyAttribute() != null) {
-            attributes.put(channel.eventKeyAttribute(), key);
+            values.put(new Source(channel.eventKeyAttribute(), null), key);
         } else if (detection != null && detection.location(xml) != null) {
-            body.put(detection.location(xml), key);
+            values.put(new Source(null, detection.location(xml)), key);
         }
         ChannelConfig.TenantDetection tenant = channel.channelEventTenantIdDetection();
         String tenantPath = tenant == null ? null : xml ? tenant.xPathExpression() : tenant.jsonPointerExpression();
         if (tenantPath != null && !event.origin().tenantId().isEmpty()) {
-            put(tenantPath, event.origin().tenantId(), attributes, body);
+            values.put(Source.of(tenantPath), event.origin().tenantId());
         }
-        for (ChannelConfig.FilterCondition condition : channel.eventFilter()) {
-            if (condition.in() != null) {
-                put(condition.path(), condition.in().get(0), attributes, body);
-            } else if (!has(condition.path(), attributes, body)) {
-                put(condition.path(), "text", attributes, body);
+
+        Map<String, String> attributes = new LinkedHashMap<>();
+        Map<Location, Object> body = new LinkedHashMap<>();
+        values.forEach((source, value) -> {
+            if (source.attribute() != null) {
+                attributes.put(source.attribute(), value.toString());
+            } else if (source.location() != null) {
+                body.put(source.location(), value);
             }
-        }
+        });
         return new ExampleMessage(key, attributes, isReadByBean(channel) ? null : write(channel, body));
-    }
-
-    private static void put(String path, Object value, Map<String, String> attributes, Map<Location, Object> body) {
-        Source source = Source.of(path);
-        if (source.attribute() != null) {
-            attributes.put(source.attribute(), value.toString());
-        } else {
-            body.put(Location.at(path), value);
-        }
-    }
-
-    /** Returns whether the message has a value at or below a path. */
-    private static boolean has(String path, Map<String, String> attributes, Map<Location, Object> body) {
-        return attributes.containsKey(Source.of(path).attribute())
-                || body.keySet().stream()
-                        .map(at -> at.path() + (at.child() == null ? "/" : "/" + at.child() + "/"))
-                        .anyMatch(written -> written.startsWith(path + "/"));
     }
 
     private static Object value(EventPayload field) {

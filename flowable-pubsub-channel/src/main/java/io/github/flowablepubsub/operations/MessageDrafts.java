@@ -145,8 +145,11 @@ record MessageDrafts(EventDefinitions definitions) {
         Location inBody = key == null || key.fixedValue() != null ? null : key.location(false);
         if (inBody != null) {
             message.text(inBody, event);
-        } else if (config.eventKeyAttribute() != null) {
-            message.attribute(config.eventKeyAttribute(), event);
+        }
+        // The attribute takes precedence, so it must name the event also if it is there only for the filter.
+        String attribute = config.eventKeyAttribute();
+        if (attribute != null && (inBody == null || message.attributes().containsKey(attribute))) {
+            message.attribute(attribute, event);
         }
         var detection = config.channelEventTenantIdDetection();
         if (detection != null && detection.jsonPointerExpression() != null) {

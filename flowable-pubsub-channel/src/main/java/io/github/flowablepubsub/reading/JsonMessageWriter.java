@@ -32,7 +32,7 @@ public final class JsonMessageWriter {
      * @throws IllegalArgumentException if the text of a {@code json} field is not JSON
      */
     public void field(Mapping mapping, EventPayload field, String text) {
-        Source first = mapping.sources(field, false).get(0);
+        Source first = mapping.firstSource(field, false);
         if (first.location() == null) {
             text(first, text);
         } else {

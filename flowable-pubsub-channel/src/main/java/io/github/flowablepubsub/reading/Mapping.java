@@ -66,6 +66,11 @@ public record Mapping(
                 : List.of(byName);
     }
 
+    /** Returns the place where a field is looked for first, which is where a new message should have it. */
+    public Source firstSource(EventPayload field, boolean rawBody) {
+        return sources(field, rawBody).get(0);
+    }
+
     /** Returns where a field is looked for in the body; empty if it is mapped to attributes only. */
     public List<Location> locations(EventPayload field) {
         return sources(field, false).stream()

@@ -39,6 +39,10 @@ class ExampleMessagesTest extends SharedShop {
                 "'channelEventKeyDetection': {'jsonField': 'type'}",
                 "'channelEventKeyDetection': {'jsonPointerExpression': '/meta/type'}, 'mapping': {'root': '/data'}",
                 "'eventKeyAttribute': 'type', 'mapping': {'fields': {'orderId': 'attribute:id', 'amount': '/lines/0/a~1b'}}",
+                "'channelEventKeyDetection': {'jsonField': 'type'},"
+                        + " 'mapping': {'root': '/data', 'fields': {'orderId': ['/id', '/order_id']}}, 'eventFilter': ["
+                        + "{'path': '/type', 'in': ['shipped', 'paid']}, {'path': '/data'}, {'path': '/data/amount'},"
+                        + " {'path': '/data/items', 'in': [2]}, {'path': 'attribute:shop'}]",
                 "'eventKeyAttribute': 'type', 'deserializerType': 'raw'",
                 "'eventKeyAttribute': 'type', 'deserializerType': 'xml'",
                 "'deserializerType': 'xml', 'channelEventKeyDetection': {'xmlXPathExpression': '/order/type/text()'},"

@@ -155,6 +155,27 @@ public interface EnterContract {
     }
 
     @Test
+    default void aDraftPassesTheFilter_andUsesTheFirstPathOfAList() {
+        WaitingInstance wait = waitFor(
+                "filtered",
+                Models.event("filtered"),
+                "{}",
+                "{'jsonField': 'type'}",
+                """
+                , 'eventKeyAttribute': 'kind', 'mapping': {'fields': {'auftragId': ['/order/id', '/order_id']}},
+                'eventFilter': [{'path': '/order/state', 'in': ['PAID', 'SETTLED']}, {'path': '/order'},
+                  {'path': 'attribute:kind', 'in': ['other', 'filtered']}, {'path': 'attribute:source'}]
+                """);
+        MessageDraft draft = draft(wait, Map.of());
+
+        assertThat(draft.body())
+                .isEqualToIgnoringWhitespace(
+                        "{'order': {'state': 'PAID', 'id': 'filtered-1'}, 'type': 'filtered'}".replace('\'', '"'));
+        assertThat(enter(draft, draft.body().replace("PAID", "OPEN"))).asString().contains("/order/state is none of");
+        delivered(enter(draft));
+    }
+
+    @Test
     default void theBodyOfAnotherFormatIsTyped() {
         WaitingInstance wait =
                 waitFor("typed", Models.event("typed"), "{}", "{'fixedValue': 'typed'}", ", 'deserializerType': 'xml'");
