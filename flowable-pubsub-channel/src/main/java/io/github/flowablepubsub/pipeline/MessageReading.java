@@ -168,8 +168,7 @@ final class MessageReading {
 
     private ReadResult readEvent(Detection detection, EventDefinitions.Known definition, @Nullable String tenantId) {
         String key = definition.model().getKey();
-        PayloadReader fields =
-                readFields(detection, mapping(detection, definition), definition.model(), definition, tenantId);
+        PayloadReader fields = readFields(detection, definition.model(), definition, tenantId);
         JsonVariables.requireExact(fields.payload(), beans.registry());
         if (detection.body().hasOnlyDefaults()) {
             warn.protobuf.checkDefaults(channel, message, key, fields.payload(), fetched);
@@ -249,11 +248,8 @@ final class MessageReading {
      * @param event has the fields of the definition that are to be read
      */
     private PayloadReader readFields(
-            Detection source,
-            Mapping mapping,
-            EventModel event,
-            EventDefinitions.Known definition,
-            @Nullable String tenantId) {
+            Detection source, EventModel event, EventDefinitions.Known definition, @Nullable String tenantId) {
+        Mapping mapping = mapping(source, definition);
         boolean channelExtractor = config.payloadExtractorDelegateExpression() != null;
         boolean extractors = channelExtractor || (hasEngineExtractor() && source.format() != BodyFormat.RAW);
         Predicate<EventPayload> readHere =
@@ -329,14 +325,14 @@ final class MessageReading {
                 : ifReadable(() -> definitions.find(key, tenantId)).orElse(null);
         List<EventPayloadInstance> keys = new ArrayList<>();
         if (definition != null) {
-            // Protobuf's defaults are no keys.
+            // Protobuf's defaults are no keys. An attribute can be read even if the body is malformed.
             boolean hasValues =
                     ifReadable(() -> !detection.body().hasOnlyDefaults()).orElse(false);
+            List<Detection> sources = hasValues ? List.of(detection, bodyless) : List.of(bodyless);
             for (EventPayload field : definition.model().getCorrelationParameters()) {
-                readAlone(field, hasValues ? detection : bodyless, definition, tenantId)
-                        .or(() -> readAlone(field, bodyless, definition, tenantId)
-                                .filter(found ->
-                                        found.getEventPayloadDefinition().isHeader()))
+                sources.stream()
+                        .flatMap(source -> readAlone(field, source, definition, tenantId).stream())
+                        .findFirst()
                         .ifPresent(keys::add);
             }
         }
@@ -353,10 +349,8 @@ final class MessageReading {
     /** Reads one field, so that no other value of the message can make it fail. */
     private Optional<EventPayloadInstance> readAlone(
             EventPayload field, Detection source, EventDefinitions.Known definition, @Nullable String tenantId) {
-        Mapping mapping = ifReadable(() -> mapping(source, definition))
-                .orElseGet(() -> config.mapping(definition.model().getKey()));
         EventModel alone = withOnly(definition.model(), List.of(field));
-        return ifReadable(() -> readFields(source, mapping, alone, definition, tenantId)).stream()
+        return ifReadable(() -> readFields(source, alone, definition, tenantId)).stream()
                 .flatMap(fields -> fields.payload().stream())
                 .filter(found -> found.getDefinitionName().equals(field.getName()))
                 .findFirst();
