@@ -315,11 +315,12 @@ final class PropertyCheck {
             return null;
         }
         ArrayNode good = MAPPER.createArrayNode();
+        boolean free = text(property) == Text.FREE;
         for (JsonNode element : json) {
-            JsonNode right = exactText(path, element, property);
+            JsonNode right = free ? exactText(path, element, property) : value(path, element, property);
             if (right != null) {
                 good.add(right);
-            } else if (text(property) == Text.FREE) {
+            } else if (free) {
                 good.add(""); // here, empty text is a value
             }
         }

@@ -52,6 +52,8 @@ final class DebeziumValues {
         String text = value.text();
         if (text != null && hasPlaceholder(text)) {
             return "The text is Debezium's " + UNAVAILABLE;
+        } else if (text != null && INFINITE_TEXT.matcher(text).matches()) {
+            return "The text stands for infinity; to accept it, declare the field as string";
         }
         // A flattened change has no row, so only its padding shows that the text is Base64.
         boolean decimal = (value.kind() == Kind.TEXT && text != null)

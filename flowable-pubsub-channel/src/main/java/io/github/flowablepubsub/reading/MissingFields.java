@@ -119,11 +119,13 @@ final class MissingFields {
         return !mapping.fields().containsKey(field.getName()) && sources(field).size() == 1;
     }
 
-    /** Returns whether the field was looked for at a path of the body, which then has null. */
+    /** Returns whether the field was looked for at a path of the body, which then has null or an XML list's wrapper. */
     private boolean isTried(EventPayload field, String path) {
         String tried = body instanceof XmlBody ? path.replaceFirst("^/[^/]+", "/*") : path;
+        boolean wrapped = body instanceof XmlBody && mapping.isList(field);
         return sources(field).stream()
                 .map(source -> "/" + String.join("/", steps(source)))
+                .flatMap(steps -> wrapped ? Stream.of(steps, steps.replaceFirst("/[^/]*$", "")) : Stream.of(steps))
                 .anyMatch(steps -> steps.equals(path) || steps.equals(tried));
     }
 

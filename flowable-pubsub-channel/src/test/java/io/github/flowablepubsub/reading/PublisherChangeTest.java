@@ -113,6 +113,7 @@ class PublisherChangeTest {
             a:long | 'mapping': {'required': ['a'], 'fields': {'a': ['/ordr/n', '/m']}} | {'order': {'n': 1}} | to ['/ordr/n', '/m', '/order/n']
             a:json | 'mapping': {'lists': ['a']} | <o><a> </a></o> | {a=[]}
             a:json | 'mapping': {'lists': ['a']} | <o><a n='1'/></o> | {a=[{'@n':'1'}]}
+            a:json | 'mapping': {'lists': ['a', 1.5]} | {} | {a=[]}
             a:integer | | {'a': 1.5} | a must be a whole number, but the message has a fraction
             a:integer | | {'a': 3000000000} | has one that type integer
             a:boolean | | {'a': 1} | a must be true or false, but the message has a number
@@ -216,6 +217,28 @@ class PublisherChangeTest {
 
             assertThat(warnings(log)).hasSize(expected == null ? 0 : 1).allMatch(line -> line.contains(expected));
         }
+    }
+
+    @Test
+    void anEmptyWrapperIsNotProposedAsThePathOfItsItems() {
+        String body = "<o><k>1</k><lines/></o>";
+        var channel = channel(
+                "k:string:key lines:json",
+                "'mapping': {'lists': ['lines'], 'fields': {'lines': '/o/lines/line'}}",
+                body);
+        try (LogLines log = new LogLines()) {
+            assertThat(channel.read(body).text()).isEqualTo("{k=1, lines=[]}");
+            assertThat(warnings(log)).isEmpty();
+        }
+    }
+
+    @Test
+    void infinityIsNotTakenForBase64() {
+        var channel = lab.channel("a:double", "'mapping': {'root': '/after'}");
+
+        assertThat(channel.read("{'after': {'a': 'Infinity'}}").problem())
+                .contains("infinity")
+                .doesNotContain("Base64");
     }
 
     @Test
