@@ -45,7 +45,8 @@ abstract class MessageContract {
     @BeforeAll
     void start() {
         lab.deployMessageReceiver("p1").deployMessageReceiver("p2");
-        lab.messageChannel("eins", "p1", "{}").messageChannel("sofort", "p1", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
+        lab.messageChannel("eins", "p1", "{}")
+                .messageChannel("sofort", "p1", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
     }
 
     @AfterAll
@@ -126,7 +127,8 @@ abstract class MessageContract {
     void valueAndTypeAreCompared(String type, String json, String variable) {
         String key = "typ-" + type;
         lab.node.deployEvents(Map.of(type + ".event", TYPED_EVENT.formatted(type)));
-        lab.deployMessageReceiver(key).messageChannel(key, key, "wert", "{}", "{\"fixedValue\": \"%s\"}".formatted(key));
+        lab.deployMessageReceiver(key)
+                .messageChannel(key, key, "wert", "{}", "{\"fixedValue\": \"%s\"}".formatted(key));
         for (Object value : new Object[] {"4711", 4711L, 4712, 4712L, 4713, 4713L, 47.5, 48.5, true, false, "true"}) {
             lab.startProcess(
                     key,
@@ -138,15 +140,13 @@ abstract class MessageContract {
         }
         String id = lab.publish(key, "{\"wert\": " + json + "}");
         lab.inbox.messageInState(id, "DONE");
-        assertThat(runtime
-                        .createProcessInstanceQuery()
+        assertThat(runtime.createProcessInstanceQuery()
                         .processDefinitionKey(key)
                         .variableValueEquals("name", variable)
                         .singleResult()
                         .getId())
                 .as("the one that has moved")
-                .isEqualTo(lab
-                        .node
+                .isEqualTo(lab.node
                         .engine
                         .getTaskService()
                         .createTaskQuery()
@@ -160,8 +160,7 @@ abstract class MessageContract {
         lab.deployWithMessage("lokal", Models.chainOf(Models.catchMessage("warten"), Models.userTask("danach")));
         lab.messageChannel("lokal", "lokal", "{}");
         String instance = lab.startProcess("lokal", Map.of());
-        String execution = runtime
-                .createExecutionQuery()
+        String execution = runtime.createExecutionQuery()
                 .processInstanceId(instance)
                 .activityId("warten")
                 .singleResult()
@@ -188,7 +187,8 @@ abstract class MessageContract {
 
     @Test
     void theProcessesFailureRollsBackItsVariables() {
-        lab.deployWithMessage("scheitert", Models.chainOf(Models.catchMessage("warten"), Models.service("tun", "scheitern")));
+        lab.deployWithMessage(
+                "scheitert", Models.chainOf(Models.catchMessage("warten"), Models.service("tun", "scheitern")));
         lab.messageChannel("scheitert", "scheitert", "{\"retry\": {\"giveUpAfter\": \"PT0S\"}}");
         String instance = order("scheitert", "m9");
         InboxTable.Row row = lab.complete("scheitert", "m9", "PARKED");
@@ -228,8 +228,7 @@ abstract class MessageContract {
         lab.deployWithMessage(process, String.valueOf(contents.get(process))).messageChannel(process, process, "{}");
         String instance = order(process, "m12");
         lab.complete(process, "m12", "DONE");
-        assertThat(lab
-                        .node
+        assertThat(lab.node
                         .engine
                         .getTaskService()
                         .createTaskQuery()

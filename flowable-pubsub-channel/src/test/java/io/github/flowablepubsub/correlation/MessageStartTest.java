@@ -175,8 +175,7 @@ class MessageStartTest {
     void theEventsTenantIsTheReceivers() {
         lab.server.createTopic("mandant");
         lab.server.createSubscription("mandant-sub", "mandant");
-        lab
-                .node
+        lab.node
                 .events()
                 .createDeployment()
                 .tenantId("acme")
@@ -196,16 +195,14 @@ class MessageStartTest {
                         """)));
         String ofNobody = lab.startOrder("niemand", "t1");
         InboxTable.Row row = lab.complete("mandant", "t1", "WAITING");
-        lab
-                .node
+        lab.node
                 .engine
                 .getRepositoryService()
                 .createDeployment()
                 .tenantId("acme")
                 .addString(
                         "niemand.bpmn20.xml",
-                        Models.withMessage(
-                                "niemand", Models.chainOf(Models.catchMessage("w"), Models.userTask("d"))))
+                        Models.withMessage("niemand", Models.chainOf(Models.catchMessage("w"), Models.userTask("d"))))
                 .deploy();
         String ofAcme = runtime.startProcessInstanceByKeyAndTenantId("niemand", Map.of("auftragId", "t1"), "acme")
                 .getId();
