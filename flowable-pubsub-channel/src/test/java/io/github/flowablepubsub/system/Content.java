@@ -10,7 +10,14 @@ import java.nio.charset.StandardCharsets;
  * @param ref the deduplication key, on channels that have one
  * @param padding bytes that make it a large body
  */
-record Content(String label, String key, String event, String ref, int padding, boolean readable) {
+record Content(String label, String key, String event, String ref, int padding, Damage damage) {
+    /** Why a body can't be read. With a bad value, the message still has its keys. */
+    enum Damage {
+        NONE,
+        BAD_VALUE,
+        TRUNCATED
+    }
+
     /** Above the 256 KB from which a node rations memory. */
     static final int LARGE = 300_000;
 
@@ -18,28 +25,32 @@ record Content(String label, String key, String event, String ref, int padding, 
     static final int HUGE = Cluster.MESSAGE_MEMORY / 4 + 50_000;
 
     static Content of(String label, String key, String event) {
-        return new Content(label, key, event, label, 0, true);
+        return new Content(label, key, event, label, 0, Damage.NONE);
     }
 
     Content withRef(String other) {
-        return new Content(label, key, event, other, padding, readable);
+        return new Content(label, key, event, other, padding, damage);
     }
 
     Content labelled(String other) {
-        return new Content(other, key, event, ref, padding, readable);
+        return new Content(other, key, event, ref, padding, damage);
     }
 
     Content withPadding(int bytes) {
-        return new Content(label, key, event, ref, bytes, readable);
+        return new Content(label, key, event, ref, bytes, damage);
     }
 
-    Content truncated() {
-        return new Content(label, key, event, ref, padding, false);
+    Content with(Damage other) {
+        return new Content(label, key, event, ref, padding, other);
+    }
+
+    boolean readable() {
+        return damage == Damage.NONE;
     }
 
     /** What an operator makes of it: readable, and with this key. */
     Content corrected(String rightKey) {
-        return new Content(label + "e", rightKey, event, ref, padding, true);
+        return new Content(label + "e", rightKey, event, ref, padding, Damage.NONE);
     }
 
     /** Whether both have the same deduplication key, on a channel that has one. */
@@ -55,12 +66,18 @@ record Content(String label, String key, String event, String ref, int padding, 
         String json =
                 "{\"type\": \"%s\", \"order\": \"%s\", \"tenant\": \"%s\", \"ref\": \"%s\", \"label\": \"%s\", \"padding\": \"%s\"}"
                         .formatted(event, Tenants.order(key), Tenants.tenant(key), ref, label, "x".repeat(padding));
-        return (readable ? json : json.substring(0, 5) + label).getBytes(StandardCharsets.UTF_8);
+        String body =
+                switch (damage) {
+                    case NONE -> json;
+                    case BAD_VALUE -> json.replace("\"label\": ", "\"label\": {}, \"text\": ");
+                    case TRUNCATED -> json.substring(0, 5) + label;
+                };
+        return body.getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public String toString() {
         return event + " " + key + (ref.equals(label) ? "" : " ref " + ref)
-                + (padding > 0 ? " " + padding / 1000 + " KB" : "") + (readable ? "" : " unreadable");
+                + (padding > 0 ? " " + padding / 1000 + " KB" : "") + (readable() ? "" : " " + damage);
     }
 }

@@ -117,15 +117,14 @@ final class Episodes {
     /** Each edited message is older than the one that already waits under the right key. */
     private void mistypedKeys() {
         List<Message> mistyped = new ArrayList<>(script.burst(3, "packed", Fault.NONE));
-        Message last = mistyped.get(2);
-        mistyped.set(2, new Message(last.name(), last.content().truncated(), Fault.NONE));
+        mistyped.set(1, damaged(mistyped.get(1), Content.Damage.BAD_VALUE));
+        mistyped.set(2, damaged(mistyped.get(2), Content.Damage.TRUNCATED));
         List<Message> successors = script.burst(3, dice.oneOf(Receiver.SHIPPING.events()), Fault.NONE);
         script.publish(mistyped);
         script.publish(successors);
         script.await(Pacing.Situation.NOTHING_OPEN);
         if (dice.percent(50)) {
             script.repair(Step.Repair.Action.PARK, mistyped.get(0));
-            script.repair(Step.Repair.Action.PARK, mistyped.get(1));
         }
         if (dice.percent(60)) {
             script.pause();
@@ -138,6 +137,10 @@ final class Episodes {
         }
         script.startReceiversOf(successors);
         script.resume();
+    }
+
+    private static Message damaged(Message message, Content.Damage damage) {
+        return new Message(message.name(), message.content().with(damage), message.fault());
     }
 
     private void stepKeepsFailing() {

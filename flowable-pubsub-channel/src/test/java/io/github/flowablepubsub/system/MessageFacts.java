@@ -76,7 +76,7 @@ final class MessageFacts {
         return message.content().key();
     }
 
-    /** The older messages with its present key, oldest first. An unreadable message has no key. */
+    /** The older messages with its present key, oldest first. No unreadable message shares its key. */
     List<MessageFacts> predecessors() {
         return channel.messages.subList(0, channel.messages.indexOf(this)).stream()
                 .filter(older -> content.readable()
