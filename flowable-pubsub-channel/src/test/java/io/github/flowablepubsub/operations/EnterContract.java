@@ -171,7 +171,9 @@ public interface EnterContract {
         assertThat(draft.body())
                 .isEqualToIgnoringWhitespace(
                         "{'order': {'state': 'PAID', 'id': 'filtered-1'}, 'type': 'filtered'}".replace('\'', '"'));
-        assertThat(enter(draft, draft.body().replace("PAID", "OPEN"))).asString().contains("/order/state is none of");
+        assertThat(enter(draft, draft.body().replace("PAID", "OPEN")))
+                .asString()
+                .contains("/order/state is none of");
         delivered(enter(draft));
     }
 

@@ -8,6 +8,9 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,10 +33,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The actuator endpoint of the starter, over HTTP in an app that has the actuator. */
@@ -53,7 +58,26 @@ class InboxEndpointTest {
 
     @SpringBootConfiguration
     @EnableAutoConfiguration
-    static class App {}
+    static class App {
+        /** Logs every request in, as a user with all roles. */
+        @Bean
+        @ConditionalOnProperty("test.logged-in")
+        Filter login() {
+            return (request, response, chain) -> chain.doFilter(
+                    new HttpServletRequestWrapper((HttpServletRequest) request) {
+                        @Override
+                        public Principal getUserPrincipal() {
+                            return () -> "erika";
+                        }
+
+                        @Override
+                        public boolean isUserInRole(String role) {
+                            return true;
+                        }
+                    },
+                    response);
+        }
+    }
 
     private final PubSubServer server = PubSubServer.start();
 
@@ -276,6 +300,24 @@ class InboxEndpointTest {
     }
 
     @Test
+    @Tag("extended")
+    void aMessageIsPreviewed_andNotStored() {
+        try (ConfigurableApplicationContext app = run(
+                EXPOSED,
+                "--test.logged-in=true",
+                "--flowable.pubsub.admin.write-roles=OPERATOR",
+                "--flowable.pubsub.admin.show-payload=true")) {
+            await().untilAsserted(() -> assertThat(
+                            ok(app, "/channels/c/preview", "{\"payload\": \"{\\\"auftragId\\\": 7}\"}"))
+                    .contains("\"correlationKey\":\"7\"", "\"fields\":{\"auftragId\":\"7\"}"));
+            assertThat(ok(app, "/channels/c/preview", "{\"payload\": \"{\"}")).contains("not valid JSON");
+            assertThat(http(app, "/channels/other/preview", "{}").statusCode()).isEqualTo(400);
+            assertThat(app.getBean(JdbcTemplate.class).queryForList("select ID_ from FLW_PUBSUB_INBOX"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void itIsNotExposedUnlessTheAppSaysSo() {
         try (ConfigurableApplicationContext app = run("--management.endpoints.web.exposure.include=health")) {
             assertThat(http(app, "", null).statusCode()).isEqualTo(404);
@@ -322,8 +364,12 @@ class InboxEndpointTest {
     void withoutRolesEditAndPauseAreRefused_andStartUpWarns(CapturedOutput output) {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             assertThat(output).contains("Set flowable.pubsub.admin.read-roles");
-            for (String path :
-                    List.of("/messages/1/edit", "/messages/1/preview", "/channels/any/pause", "/channels/any/resume")) {
+            for (String path : List.of(
+                    "/messages/1/edit",
+                    "/messages/1/preview",
+                    "/channels/c/preview",
+                    "/channels/any/pause",
+                    "/channels/any/resume")) {
                 HttpResponse<String> response = http(app, path, "{\"actor\": \"erika\", \"why\": \"test\"}");
                 assertThat(response.statusCode()).as(path).isEqualTo(403);
                 assertThat(response.body()).contains("write-roles");
