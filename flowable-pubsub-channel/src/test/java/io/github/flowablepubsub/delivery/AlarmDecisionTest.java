@@ -41,7 +41,7 @@ class AlarmDecisionTest {
     }
 
     @Test
-    void theFirstLookBeginsToCountAndTheNextIsInTime() {
+    void theFirstAttemptStartsTheWaitAndSchedulesTheAlert() {
         RowChange change = decide(NO_MATCH, 0, null, Duration.ofMinutes(10));
         assertThat(change.waiting()).isEqualTo(new WaitTimes(NOW, null));
         assertThat(change.raisesAlert()).isFalse();
@@ -50,7 +50,7 @@ class AlarmDecisionTest {
     }
 
     @Test
-    void aLookBeforeThatKeepsTheBeginning() {
+    void anAttemptBeforeTheAlertKeepsTheStartOfTheWait() {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(9), null);
         RowChange change = decide(NO_MATCH, since);
         assertThat(change.waiting()).isEqualTo(since);
@@ -59,7 +59,7 @@ class AlarmDecisionTest {
     }
 
     @Test
-    void itIsRaisedOnceAndTheMessageGoesOnWaiting() {
+    void theAlertIsRaisedOnceAndTheMessageKeepsWaiting() {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(10), null);
         for (Outcome outcome : Set.of(NO_MATCH, UNKNOWN, SUSPENDED)) {
             RowChange raised = decide(outcome, since);
@@ -75,14 +75,14 @@ class AlarmDecisionTest {
     }
 
     @Test
-    void withoutItNothingIsLookedAtEarlier() {
+    void withoutAnAlertTheNextAttemptIsAtExpiry() {
         RowChange change = decide(NO_MATCH, 2, new WaitTimes(NOW.minusDays(2), null), Duration.ZERO);
         assertThat(change.raisesAlert()).isFalse();
         assertThat(change.nextAttempt()).isEqualTo(EXPIRES);
     }
 
     @Test
-    void onlyTheInfrastructureDoesNotEndTheWaiting() {
+    void anInfrastructureFailureKeepsTheWaitButOtherOutcomesEndIt() {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(9), null);
         assertThat(decide(Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, "down"), since)
                         .waiting())
