@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.flowable.eventregistry.api.EventRegistryEvent;
@@ -311,11 +312,10 @@ final class MessageReading {
 
     /** Adds whatever of event, tenant and keys can be read, so that the message is found and ordered with its key. */
     private ReadResult.Unreadable withKeys(ReadResult.Unreadable unreadable) {
-        Detection bodyless = detection(new LazyEvent(message), Body.unopened());
-        Detection detection = opened == null ? bodyless : opened;
-        String key = ifReadable(detection::eventKey).orElse(null);
-        String tenantId =
-                ifReadable(() -> Strings.nullToEmpty(detection.tenantId())).orElse(null);
+        List<Detection> sources = sourcesOfKeys();
+        String key = firstReadable(sources, Detection::eventKey).orElse(null);
+        String tenantId = firstReadable(sources, source -> Strings.nullToEmpty(source.tenantId()))
+                .orElse(null);
         if (key == null) {
             return new ReadResult.Unreadable(unreadable.error(), Strings.nullToEmpty(tenantId), null);
         }
@@ -325,14 +325,8 @@ final class MessageReading {
                 : ifReadable(() -> definitions.find(key, tenantId)).orElse(null);
         List<EventPayloadInstance> keys = new ArrayList<>();
         if (definition != null) {
-            // Protobuf's defaults are no keys. An attribute can be read even if the body is malformed.
-            boolean hasValues =
-                    ifReadable(() -> !detection.body().hasOnlyDefaults()).orElse(false);
-            List<Detection> sources = hasValues ? List.of(detection, bodyless) : List.of(bodyless);
             for (EventPayload field : definition.model().getCorrelationParameters()) {
-                sources.stream()
-                        .flatMap(source -> readAlone(field, source, definition, tenantId).stream())
-                        .findFirst()
+                firstReadable(sources, source -> readAlone(field, source, definition, tenantId))
                         .ifPresent(keys::add);
             }
         }
@@ -346,14 +340,43 @@ final class MessageReading {
                         : ifReadable(() -> metadata.addTo(event)).orElse(event));
     }
 
+    /** Returns the views of an unreadable message in which its keys may still be found, the best first. */
+    private List<Detection> sourcesOfKeys() {
+        List<Detection> sources = new ArrayList<>();
+        Detection decoded = opened;
+        // Protobuf's defaults are no keys.
+        if (decoded != null
+                && ifReadable(() -> !decoded.body().hasOnlyDefaults()).orElse(false)) {
+            sources.add(decoded);
+        }
+        // A body in the JSON encoding of Avro or Protobuf is still JSON if it violates its schema.
+        if (channel.schema() != null) {
+            ifReadable(() -> Decoder.json(pipeline()::deserialize)
+                            .open(message.body(), message.attributes(), config.readingLimits()))
+                    .ifPresent(json -> sources.add(detection(new LazyEvent(message), json)));
+        }
+        sources.add(detection(new LazyEvent(message), Body.unopened()));
+        return sources;
+    }
+
     /** Reads one field, so that no other value of the message can make it fail. */
-    private Optional<EventPayloadInstance> readAlone(
+    private @Nullable EventPayloadInstance readAlone(
             EventPayload field, Detection source, EventDefinitions.Known definition, @Nullable String tenantId) {
         EventModel alone = withOnly(definition.model(), List.of(field));
-        return ifReadable(() -> readFields(source, alone, definition, tenantId)).stream()
-                .flatMap(fields -> fields.payload().stream())
+        return readFields(source, alone, definition, tenantId).payload().stream()
                 .filter(found -> found.getDefinitionName().equals(field.getName()))
-                .findFirst();
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static <T> Optional<T> firstReadable(List<Detection> sources, Function<Detection, @Nullable T> step) {
+        for (Detection source : sources) {
+            Optional<T> found = ifReadable(() -> step.apply(source));
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Runs a step whose failure is either known already, or reported when the step is really due. */

@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.reading;
 
 import static io.github.flowablepubsub.reading.ReaderLab.json;
+import static io.github.flowablepubsub.reading.SchemaFiles.avro;
+import static io.github.flowablepubsub.reading.SchemaFiles.proto;
+import static io.github.flowablepubsub.reading.SchemaFiles.resource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishers rename fields, send bad values and add kinds of messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -75,6 +79,28 @@ class PublisherChangeTest {
         assertThat(read.keys().correlationKey()).isEqualTo(key);
         assertThat(read.keys().orderKey()).isEqualTo(key == null ? "#1" : key);
         assertThat(read.dedupKey()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"avro", "protobuf"})
+    void jsonThatViolatesItsSchemaKeepsEventAndKey(String format) {
+        String schema = format.equals("avro")
+                ? resource(
+                        avro(
+                                "shop",
+                                "{'name': 'a', 'type': 'long'}, {'name': 'k', 'type': 'string'}, {'name': 't', 'type': 'string'}"))
+                : resource(proto("proto3", "Order: int64 a 1, string k 2, string t 3"));
+        var channel = lab.channel(
+                "a:long k:string:key",
+                "'deserializerType': '%s', 'schema': {'resource': '%s', 'encoding': 'json'},".formatted(format, schema)
+                        + " 'channelEventKeyDetection': {'jsonField': 't'}");
+        String event = channel.registered().id().key();
+
+        KeyReader.Result read = keys(channel, bytes("{'a': '1.200,50 EUR', 'k': 'A-1', 't': '" + event + "'}"));
+
+        assertThat(read.reading()).isInstanceOf(ReadResult.Unreadable.class);
+        assertThat(read.keys().eventKey()).isEqualTo(event);
+        assertThat(read.keys().correlationKey()).isEqualTo("A-1");
     }
 
     @Test
