@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the instances that wait for a message's event with another spelling of its key, or with a null key in its
- * place. Subscriptions hold only a hash
- * of their key, so it looks up the hashes of the spellings that are one typo away, which works among any number of
- * instances. For further spellings, and for plain BPMN messages, it also compares the newest waits.
+ * place. Subscriptions hold only a hash of their key, so it looks up the hashes of the spellings that are one typo
+ * away, which works among any number of instances. For further spellings, and for plain BPMN messages, it also compares
+ * the newest waits.
  */
 final class SimilarKeys {
     private static final int MAX_RESULTS = 5;

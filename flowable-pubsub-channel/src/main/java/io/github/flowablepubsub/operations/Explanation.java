@@ -113,10 +113,10 @@ record Explanation(
                     state.cause() + " " + quoted(enteredInstead.actor())
                             + " entered a message with this event and key at " + enteredInstead.at() + " (row "
                             + enteredInstead.row() + ").",
-                    (message.state() == MessageState.DISCARDED
-                                    ? ""
-                                    : "If that stood in for this one, compare the two and discard this one. ")
-                            + state.nextStep(),
+                    message.state() == MessageState.DISCARDED
+                            ? state.nextStep()
+                            : state.nextStep()
+                                    + " If the entered message stood in for this one, compare the two and discard this one.",
                     state.blockedBy(),
                     enteredInstead.row());
         }

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
+import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.reading.JsonMessageWriter;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
@@ -166,11 +167,12 @@ record MessageDrafts(EventDefinitions definitions) {
         }
         String condition =
                 switch (key.type()) {
-                    case ATTRIBUTE -> " with the same attribute " + key.name();
-                    case PAYLOAD -> " with the same " + key.name();
+                    case ATTRIBUTE -> " and you have entered its attribute " + key.name();
+                    case PAYLOAD -> " and you have entered its value of " + key.name();
                     default -> "";
                 };
-        String recognized = policy.onConflict() == ChannelPolicy.OnConflict.IGNORE
+        boolean isEventId = key.equals(new KeySource(KeySource.Type.ATTRIBUTE, MessageKeys.EVENT_ID));
+        String recognized = isEventId || policy.onConflict() == ChannelPolicy.OnConflict.IGNORE
                 ? "dropped as a duplicate"
                 : "parked as a conflict, or dropped if its content is identical";
         return "If the real message comes within " + DurationText.of(policy.window()) + condition + ", it is "

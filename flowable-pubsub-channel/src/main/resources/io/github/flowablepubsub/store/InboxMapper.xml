@@ -75,6 +75,7 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 
+    <!-- An entered message that was discarded stands in for nothing, so it must not block the real one. -->
     <select id="keyHolders" resultType="io.github.flowablepubsub.store.InboxMapper$Holder" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="pubsub.select"/> d.DEDUP_KEY_, d.MESSAGE_ID_, i.ID_, case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then i.ORIGINAL_HASH_ else i.BODY_HASH_ end BODY_HASH_,
             case when d.DEDUP_KEY_ = i.ORIGINAL_DEDUP_KEY_ then null else i.EVENT_KEY_ end EVENT_KEY_,
@@ -82,6 +83,7 @@
             case when i.ID_ is null or (i.STATE_ in ('DONE', 'DISCARDED')
                     and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
                 or (<include refid="isUnreceived"><property name="row" value="i"/></include>)
+                or (i.STATE_ = 'DISCARDED' and i.MESSAGE_ID_ like 'entered-%')
                 then 1 else 0 end FREE_
         from (select r.* from <include refid="pubsub.holdersByKey"><property name="columns" value="*"/></include>) d
         <include refid="pubsub.joinMessage"><property name="on" value="i.CHANNEL_KEY_ = d.CHANNEL_KEY_

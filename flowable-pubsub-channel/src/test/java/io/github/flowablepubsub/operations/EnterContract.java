@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import org.flowable.engine.ProcessEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,7 +116,7 @@ public interface EnterContract {
 
     @Test
     default void aWrongEntryIsDiscardedBeforeAnotherCanBeEntered() {
-        WaitingInstance wait = waitFor("again", "{}");
+        WaitingInstance wait = waitFor("again", "{'deduplication': {'key': 'correlationKey'}}");
         ChannelId channel = new ChannelId("again", "");
         service().pause(channel, ChannelPause.Scope.DELIVERY, "erika", "check");
         long wrong = enter(draft(wait, Map.of("text", "wrong"))).id();
@@ -125,6 +126,61 @@ public interface EnterContract {
         RepairResult right = enter(draft(wait, Map.of("text", "right")));
         service().resume(channel, "erika", null);
         delivered(right);
+    }
+
+    @Test
+    default void aDiscardedEntryDoesNotBlockTheRealMessage() {
+        WaitingInstance wait =
+                waitFor("undone", "{'deduplication': {'key': 'correlationKey', 'onConflict': 'ignore'}}");
+        ChannelId channel = new ChannelId("undone", "");
+        service().pause(channel, ChannelPause.Scope.DELIVERY, "erika", "check");
+        long wrong = enter(draft(wait, Map.of("text", "wrong"))).id();
+        service().discard(service().get(wrong).orElseThrow().seen(), "erika", "wrong");
+        service().resume(channel, "erika", null);
+
+        lab().complete("undone", "undone-1", "DONE");
+    }
+
+    @Test
+    default void theTenantOfTheWaitIsWrittenIntoTheBody() {
+        lab().server.createTopic("leased");
+        lab().server.createSubscription("leased-sub", "leased");
+        String detection = ", 'channelEventTenantIdDetection': {'jsonPointerExpression': '/meta/tenant'}";
+        String channel = Models.channel("leased", "leased-sub", "{}", "{'fixedValue': 'leased'}", detection);
+        lab().node.deployEvents(Map.of("leased.channel", channel.replace('\'', '"')));
+        String north = startInTenant("north", "leased");
+        String south = startInTenant("south", "leased");
+        Lab.eventually("deployed", () -> service().inboundChannels().contains(new ChannelId("leased", "")));
+
+        InboxMessage entered = delivered(enter(draft(
+                service().search(south).waiting().stream()
+                        .filter(wait -> wait.instance().equals(south))
+                        .findFirst()
+                        .orElseThrow(),
+                Map.of())));
+
+        assertThat(entered.tenantId()).isEqualTo("south");
+        assertThat(List.of(lab().tasks(north), lab().tasks(south))).containsExactly(0L, 1L);
+    }
+
+    private String startInTenant(String tenant, String key) {
+        ProcessEngine engine = lab().node.engine;
+        lab().node
+                .events()
+                .createDeployment()
+                .tenantId(tenant)
+                .addString(key + ".event", Models.event(key))
+                .deploy();
+        engine.getRepositoryService()
+                .createDeployment()
+                .tenantId(tenant)
+                .addString(
+                        key + ".bpmn20.xml",
+                        Models.chain(key, Models.catchEvent("wait", key), Models.userTask("invoice")))
+                .deploy();
+        return engine.getRuntimeService()
+                .startProcessInstanceByKeyAndTenantId(key, Map.of("auftragId", key + "-1"), tenant)
+                .getId();
     }
 
     @Test
@@ -195,6 +251,8 @@ public interface EnterContract {
                     """
             conflict | {'deduplication': {'key': 'correlationKey'}} | parked as a conflict
             direct   | {'ack': 'afterCorrelation'}                  | nacked
+            field    | {'deduplication': {'key': 'payload:text'}}   | you have entered its value of text, it is parked
+            eventId  | {'deduplication': {'key': 'attribute:flowable-event-id'}} | flowable-event-id, it is dropped
             """)
     default void theDraftSaysWhatBecomesOfTheRealMessage(String key, String policy, String outcome) {
         MessageDraft draft = draft(waitFor(key, policy), Map.of());
