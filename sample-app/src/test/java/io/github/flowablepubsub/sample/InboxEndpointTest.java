@@ -368,6 +368,8 @@ class InboxEndpointTest {
                     "/messages/1/edit",
                     "/messages/1/preview",
                     "/channels/c/preview",
+                    "/channels/c/enter",
+                    "/waits/1/draft",
                     "/channels/any/pause",
                     "/channels/any/resume")) {
                 HttpResponse<String> response = http(app, path, "{\"actor\": \"erika\", \"why\": \"test\"}");

@@ -414,6 +414,21 @@ class IncidentTest extends ConsoleFixture {
 
     @Test
     @Order(10)
+    void markupInAnEnteredMessageStaysText() throws IOException {
+        String instance = review(startClaim("<i>CLM</i>-9001"));
+        open("/search?q=" + instance, "Timeline");
+        press("Enter the message damageAssessed for <i>CLM</i>-9001");
+        press("Preview");
+        browser.textWith("Matches <i>CLM</i>-9001");
+        assertThat(texts("i")).isEmpty();
+
+        browser.type(By.name("why"), "<i>by phone</i>\n");
+        browser.textWith("erika entered the message: <i>by phone</i>");
+        assertThat(texts("i")).isEmpty();
+    }
+
+    @Test
+    @Order(11)
     void theBodyOfAnXmlChannelIsTyped_andTheFormPointsToAMessageThatHasCome() throws IOException {
         server.createTopic("assessors");
         server.createSubscription("assessors-sub", "assessors");

@@ -21,11 +21,11 @@ function nameOf({ event, businessKey, correlationKey = businessKey }) {
 /**
  * @param {Wait} wait
  * @param {Draft["channel"]} [channel]
- * @param {Record<string, string>} [values]
+ * @param {string} [fields] their values, as a JSON object
  * @returns {Promise<Draft>}
  */
-function loadDraft({ instance, subscription }, channel, values = {}) {
-  return post(`/waits/${encodeURIComponent(subscription)}/draft`, { instance, channel: channel?.key, channelTenant: channel?.tenantId, fields: JSON.stringify(values) });
+function loadDraft({ instance, subscription }, channel, fields) {
+  return post(`/waits/${encodeURIComponent(subscription)}/draft`, { instance, channel: channel?.key, channelTenant: channel?.tenantId, fields });
 }
 
 /**
@@ -102,9 +102,12 @@ function messageForm(wait, draft, changed) {
   };
   const { body, json, content } = contentFields({ payload: draft.body, attributes: JSON.stringify(draft.attributes) }, typed);
   const base64 = el("input", { type: "checkbox", name: "payloadIsBase64", value: "true", change: typed });
+  const values = () => JSON.stringify(Object.fromEntries(draft.fields.map(({ name }, index) => [name, inputs[index].value])));
   const read = async () => {
-    const made = !fieldset.disabled && (await loadDraft(wait, draft.channel, Object.fromEntries(draft.fields.map(({ name }, index) => [name, inputs[index].value]))));
-    if (made && !fieldset.disabled) {
+    const asked = values();
+    const made = !fieldset.disabled && (await loadDraft(wait, draft.channel, asked));
+    // A late response must not replace a body that was typed or previewed meanwhile.
+    if (made && !fieldset.disabled && asked === values()) {
       [body.value, json.value] = [made.body, JSON.stringify(made.attributes)];
     }
     return { payload: body.value, payloadIsBase64: base64.checked, attributes: json.value };
