@@ -8,9 +8,7 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,27 +26,30 @@ public final class Libraries {
 
     private static final Logger log = LoggerFactory.getLogger(Libraries.class);
 
-    private record Need(String artifact, String version) {}
+    /**
+     * The oldest version of a library that works.
+     *
+     * @param type one of its classes. Only the jar that supplies this class counts, because the class path may have
+     *     hidden copies, and other libraries of the same name
+     */
+    private record Need(String artifact, String version, String type) {}
 
     private static final List<Need> JSON = List.of(
-            new Need("jackson-databind", "2.15"),
-            new Need("jackson-core", "2.15"),
-            new Need("jackson-annotations", "2.15"),
-            new Need("gson", "2.10"));
-    private static final List<Need> CLIENT =
-            List.of(new Need("guava", "31.1"), new Need("google-cloud-pubsub", "1.135"));
+            new Need("jackson-databind", "2.15", "com/fasterxml/jackson/databind/ObjectMapper"),
+            new Need("jackson-core", "2.15", "com/fasterxml/jackson/core/JsonParser"),
+            new Need("jackson-annotations", "2.15", "com/fasterxml/jackson/annotation/JsonFormat"),
+            new Need("gson", "2.10", "com/google/gson/Gson"));
+    private static final List<Need> CLIENT = List.of(
+            new Need("guava", "31.1", "com/google/common/base/Strings"),
+            new Need("google-cloud-pubsub", "1.135", "com/google/cloud/pubsub/v1/Subscriber"));
 
     private static final String NUMBER = "(\\d{1,9}(?:\\.\\d{1,9})+)";
-    private static final Pattern JAR = Pattern.compile(".*/([^/]+?)-" + NUMBER + "[^/]*\\.jar!?/META-INF/MANIFEST.MF");
 
     /** Google publishes this POM with all transitive dependencies and their versions. */
-    private static final String CLIENT_POM = "/META-INF/maven/com.google.cloud/google-cloud-pubsub/pom.xml";
+    private static final String CLIENT_POM = "META-INF/maven/com.google.cloud/google-cloud-pubsub/pom.xml";
 
     private static final Pattern DEPENDENCY = Pattern.compile(
             "<artifactId>([^<]+)</artifactId>\\s*<version>" + NUMBER + "[^<]*</version>\\s*<scope>compile<");
-
-    /** The version of each jar on the class path, by artifact id. */
-    private static final Map<String, String> FOUND = jars();
 
     private Libraries() {}
 
@@ -59,12 +60,22 @@ public final class Libraries {
      * @throws FlowableException if a library is older than its minimum
      */
     public static void requireSupported(boolean withClient) {
-        String older = older(withClient ? Stream.concat(JSON.stream(), CLIENT.stream()) : JSON.stream(), "needs");
+        requireSupported(withClient, Libraries.class.getClassLoader());
+    }
+
+    static void requireSupported(boolean withClient, ClassLoader app) {
+        String older = (withClient ? Stream.concat(JSON.stream(), CLIENT.stream()) : JSON.stream())
+                .flatMap(need -> older(
+                        Stream.ofNullable(app.getResource(need.type() + ".class")),
+                        need.artifact(),
+                        "needs",
+                        need.version()))
+                .collect(Collectors.joining(", "));
         if (!older.isEmpty()) {
             FlowableVersion.requireSupported(); // newer libraries would not help then
             throw new FlowableException("The app's libraries are too old for the Pub/Sub channel: " + older
                     + ". Raise them in the build's dependencyManagement, ahead of any imported BOM. A property such as"
-                    + " jackson-bom.version works only with spring-boot-starter-parent. See \"Libraries\" in"
+                    + " jackson-bom.version has no effect on a BOM that Maven imports. See \"Libraries\" in"
                     + " docs/versions.md");
         }
     }
@@ -76,55 +87,38 @@ public final class Libraries {
 
     /** Returns how to fix a linkage error in Google's client, with the libraries that are older than it asks for. */
     public static String adviceForClient() {
-        String older = older(clientNeeds(), "the client asks for");
+        String older = olderThanClientAsks(Libraries.class.getClassLoader());
         return "the app's libraries do not fit Google's Pub/Sub client. Import its BOM, com.google.cloud:libraries-bom,"
                 + " ahead of other BOMs, and remove older pins"
                 + (older.isEmpty() ? "" : ". The cause is probably one of these: " + older);
     }
 
-    private static String older(Stream<Need> needs, String verb) {
-        return needs.filter(need -> isOlder(FOUND.getOrDefault(need.artifact(), need.version()), need.version()))
-                .map(need -> "%s is %s (%s %s or later)"
-                        .formatted(need.artifact(), FOUND.get(need.artifact()), verb, need.version()))
-                .collect(Collectors.joining(", "));
+    private static String olderThanClientAsks(ClassLoader app) {
+        try (InputStream pom = app.getResourceAsStream(CLIENT_POM)) {
+            List<URL> jars = Collections.list(app.getResources("META-INF/MANIFEST.MF"));
+            return DEPENDENCY
+                    .matcher(pom == null ? "" : new String(pom.readAllBytes(), StandardCharsets.UTF_8))
+                    .results()
+                    .flatMap(need -> older(jars.stream(), need.group(1), "the client asks for", need.group(2)))
+                    .collect(Collectors.joining(", "));
+        } catch (IOException e) {
+            log.debug("Can't compare the application's jars with the POM of Google's client", e);
+            return "";
+        }
     }
 
-    private static boolean isOlder(String version, String than) {
-        return Arrays.compare(numbers(version), numbers(than)) < 0;
+    /** Describes the first of the files' jars that is named after the artifact, if it is older than the minimum. */
+    private static Stream<String> older(Stream<URL> files, String artifact, String verb, String minimum) {
+        Pattern jar = Pattern.compile("/" + Pattern.quote(artifact) + "-" + NUMBER + "[^/]*\\.jar!?/");
+        return files.map(file -> jar.matcher(file.toString()))
+                .filter(Matcher::find)
+                .limit(1)
+                .map(name -> name.group(1))
+                .filter(version -> Arrays.compare(numbers(version), numbers(minimum)) < 0)
+                .map(version -> "%s is %s (%s %s or later)".formatted(artifact, version, verb, minimum));
     }
 
     private static int[] numbers(String version) {
         return Arrays.stream(version.split("\\.")).mapToInt(Integer::parseInt).toArray();
-    }
-
-    private static Stream<Need> clientNeeds() {
-        try (InputStream pom = Libraries.class.getResourceAsStream(CLIENT_POM)) {
-            String text = pom == null ? "" : new String(pom.readAllBytes(), StandardCharsets.UTF_8);
-            return DEPENDENCY.matcher(text).results().map(found -> new Need(found.group(1), found.group(2)));
-        } catch (IOException e) {
-            log.debug("Can't read the POM of Google's client", e);
-            return Stream.of();
-        }
-    }
-
-    private static Map<String, String> jars() {
-        Map<String, String> versions = new HashMap<>();
-        try {
-            for (URL manifest :
-                    Collections.list(Libraries.class.getClassLoader().getResources("META-INF/MANIFEST.MF"))) {
-                Matcher jar = JAR.matcher(manifest.toString());
-                if (jar.matches()) {
-                    versions.merge(jar.group(1), jar.group(2), Libraries::newer);
-                }
-            }
-        } catch (IOException e) {
-            log.debug("Can't list the application's jars", e);
-        }
-        return versions;
-    }
-
-    /** An application server may have an older copy of a library, which the application's own one hides. */
-    private static String newer(String one, String other) {
-        return isOlder(one, other) ? other : one;
     }
 }
