@@ -53,6 +53,13 @@ public final class Advice {
         };
     }
 
+    public static String forAck(Status status) {
+        return status.getCode() == Status.Code.INVALID_ARGUMENT
+                ? "the ack ids have probably expired, which exactly-once delivery refuses: switch it off for the"
+                        + " subscription, or raise consumer.maxAckExtension"
+                : forPull(status);
+    }
+
     /**
      * Returns the command that lets the app read a schema. It names the project, because gcloud can't grant a role on a
      * single schema.

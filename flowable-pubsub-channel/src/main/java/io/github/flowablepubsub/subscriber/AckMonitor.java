@@ -28,8 +28,11 @@ final class AckMonitor implements ClientInterceptor {
     /** How long a confirmation may take. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Exceeds Pub/Sub's longest retry backoff. Without a redelivery by then, another node has acked the messages. */
-    private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
+    /**
+     * While acks fail, redeliveries pile up and cause further acks. Without one for this long, another node has probably
+     * acked the messages, and an idle consumer must not stay down.
+     */
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(2);
 
     /** Since when acks fail, and why. */
     record Failure(Instant since, String error) {}
@@ -97,7 +100,7 @@ final class AckMonitor implements ClientInterceptor {
         }
         String why = refusal == null
                 ? "Pub/Sub has answered none; look for warnings of the logger com.google.cloud.pubsub.v1"
-                : PullStreams.text(refusal) + "; " + Advice.forPull(refusal);
+                : PullStreams.text(refusal) + "; " + Advice.forAck(refusal);
         return new Failure(first, "its acks keep failing, so Pub/Sub redelivers the messages: " + why);
     }
 

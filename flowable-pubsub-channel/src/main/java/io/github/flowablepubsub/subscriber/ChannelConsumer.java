@@ -190,7 +190,7 @@ final class ChannelConsumer {
                 context.pauses().refresh(channel);
                 connect();
             } else if (Libraries.areCauseOf(failure)) {
-                throw failure;
+                restart(Causes.root(failure).toString());
             } else {
                 restart("the database takes no messages: " + DatabaseFailures.summary(failure));
             }
@@ -316,13 +316,13 @@ final class ChannelConsumer {
             }
             renewIfDue(streams);
         } else {
-            acks.reset(); // the streams report this outage, and its end
             if (streams.takeNotFound()) {
                 // An emulator loses its subscriptions when it restarts.
                 pull.connections().autoCreate().subscription(subscription);
             }
             String trouble = streams.trouble();
             if (trouble != null) {
+                acks.reset(); // the streams report this outage, and its end
                 condition.become(State.CONNECTING, streams.lastServed(), trouble);
             }
         }

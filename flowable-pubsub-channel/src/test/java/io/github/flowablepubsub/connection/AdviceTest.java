@@ -36,6 +36,12 @@ class AdviceTest {
     }
 
     @Test
+    void aLinkageErrorIsNoOutage() {
+        assertThat(forBothDirections(Status.INTERNAL.withCause(new NoSuchMethodError("buildKeepingLast"))))
+                .allSatisfy(advice -> assertThat(advice).contains("libraries-bom"));
+    }
+
+    @Test
     void otherDescriptionsFollowTheStatusCode() {
         assertThat(forBothDirections(Status.PERMISSION_DENIED.withDescription("User not authorized")))
                 .allSatisfy(advice -> assertThat(advice).contains("roles/pubsub."));

@@ -54,11 +54,32 @@ class AckMonitorTest {
     @Test
     void theFailureEndsIfNothingIsRedelivered() {
         ackTwiceWithoutConfirmation();
-        pass(600);
+        pass(60);
         assertThat(acks.failure()).isNotNull();
 
-        pass(600);
+        pass(60);
         assertThat(acks.failure()).isNull();
+    }
+
+    @Test
+    void unrelatedFailuresOfAQuietChannelDoNotAddUp() {
+        for (int i = 0; i < 2; i++) {
+            pass(300);
+            acks.acked();
+            acks.answered(Status.INVALID_ARGUMENT);
+        }
+        pass(11);
+
+        assertThat(acks.failure()).isNull();
+    }
+
+    @Test
+    void refusedAckIdsDoNotBlameTheKindOfSubscription() {
+        ackTwiceWithoutConfirmation();
+
+        acks.answered(Status.INVALID_ARGUMENT);
+
+        assertThat(acks.failure().error()).contains("maxAckExtension").doesNotContain("pull subscription");
     }
 
     private void ackTwiceWithoutConfirmation() {
