@@ -17,7 +17,7 @@ class LinkageTest {
     /** By the class that refers to it, a pattern of what may be missing. Each comment names the guard. */
     private static final Map<String, String> GUARDED = Map.of(
             // FlowableVersion.hasEventFilters, when a channel file is read
-            "pipeline/MessageReader", ".*/InboundEventFilter",
+            "pipeline/MessageReading", ".*/InboundEventFilter",
             // FlowableVersion.hasJobObservations
             "version/LimitingObservations", ".*JobExecutionObservation.*",
             // FlowableVersion.hasAdditionalSchemaManagers
