@@ -90,7 +90,7 @@ final class ArchiveRetries {
         } catch (RuntimeException e) {
             log.debug("Can't archive rows {}", ids, e);
             boolean unavailable = HookFailedException.isCauseOf(e)
-                    ? DatabaseFailures.isTransient(DatabaseFailures.kind(e))
+                    ? DatabaseFailures.cannotConnect(e)
                     : DatabaseFailures.isDatabasesFault(e);
             if (unavailable) {
                 pauseChannel(e);

@@ -69,6 +69,11 @@ public final class DatabaseFailures {
         return link instanceof SQLException && state(link).isEmpty() && isFromConnecting(link);
     }
 
+    /** Returns whether opening a connection has failed, which no message can cause. */
+    public static boolean cannotConnect(Throwable failure) {
+        return Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting);
+    }
+
     private static boolean isFromConnecting(Throwable link) {
         return NOT_CONNECTED.contains(state(link))
                 || (link instanceof SQLException
@@ -103,7 +108,7 @@ public final class DatabaseFailures {
 
     /** Returns whether the connection broke during a statement, and not because of a session timeout. */
     public static boolean breaksConnection(Throwable failure) {
-        if (isSessionTimeout(failure) || Causes.chain(failure).stream().anyMatch(DatabaseFailures::isFromConnecting)) {
+        if (isSessionTimeout(failure) || cannotConnect(failure)) {
             return false; // if connecting failed, no statement was sent
         }
         return Causes.chain(failure).stream().anyMatch(link -> {

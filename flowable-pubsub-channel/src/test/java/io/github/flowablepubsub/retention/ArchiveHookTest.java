@@ -90,6 +90,21 @@ class ArchiveHookTest {
     }
 
     @Test
+    void aMessageThatAlwaysTimesOutHoldsUpNoOther() {
+        finished(TestDatabase.H2, 3);
+        Retention retention = retention((messages, connection) -> {
+            if (messages.stream().anyMatch(one -> one.message().messageId().equals("m1"))) {
+                throw new SQLException("statement timeout", "57014");
+            }
+            archive(messages, connection);
+        });
+
+        retention.step(channel, Duration.ZERO, HOUR);
+
+        assertThat(archived()).containsExactly("body of m0", "body of m2");
+    }
+
+    @Test
     void anUnavailableArchiveIsRetriedWithBackoffOfUpToAnHour() {
         finished(TestDatabase.H2, 4);
         List<Long> minutes = new ArrayList<>();
