@@ -31,6 +31,7 @@ final class Application implements JavaDelegate, StoreHook {
     private final Map<String, Armed> faults = new ConcurrentHashMap<>();
 
     private final Set<String> keysInStep = ConcurrentHashMap.newKeySet();
+    private final Set<String> instancesInStep = ConcurrentHashMap.newKeySet();
     private final Set<String> overlappingKeys = ConcurrentHashMap.newKeySet();
     private final Map<String, Instant> lastFailure = new ConcurrentHashMap<>();
     private final Map<String, Instant> lastReturn = new ConcurrentHashMap<>();
@@ -68,7 +69,7 @@ final class Application implements JavaDelegate, StoreHook {
         return faults.values().stream().filter(armed -> armed.channel().equals(channel));
     }
 
-    /** Keys of which two messages were in the step at once. */
+    /** Keys of which a message was in the step beside another of its key or its instance. */
     Set<String> overlappingKeys() {
         return Set.copyOf(overlappingKeys);
     }
@@ -100,7 +101,9 @@ final class Application implements JavaDelegate, StoreHook {
             DeliveryLedger.write(entry.ofAudience());
             return;
         }
-        if (!keysInStep.add(entry.key())) {
+        boolean aloneInKey = keysInStep.add(entry.key());
+        boolean aloneInInstance = instancesInStep.add(execution.getProcessInstanceId());
+        if (!aloneInKey || !aloneInInstance) {
             overlappingKeys.add(entry.key());
         }
         try {
@@ -118,6 +121,7 @@ final class Application implements JavaDelegate, StoreHook {
             throw new IllegalStateException(e);
         } finally {
             keysInStep.remove(entry.key());
+            instancesInStep.remove(execution.getProcessInstanceId());
         }
     }
 

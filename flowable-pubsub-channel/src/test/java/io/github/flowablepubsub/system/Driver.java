@@ -72,20 +72,24 @@ final class Driver {
         return journal.facts(probe);
     }
 
-    void startInstance(ChannelSpec channel, Receiver receiver, String processKey, String key, int node) {
+    /** Starts one instance. Only that of {@link Receiver#FREIGHT} waits for more than the first key. */
+    void startInstance(ChannelSpec channel, Receiver receiver, String processKey, List<String> keys, int node) {
+        String first = keys.get(0);
         // A second instance would make the key's messages ambiguous.
-        if (!instances.containsKey(receiver + key)) {
+        if (!instances.containsKey(receiver + first)) {
             ProcessInstanceBuilder builder = runtime(node)
                     .createProcessInstanceBuilder()
                     .processDefinitionKey(processKey)
-                    .variable("order", Tenants.order(key));
+                    .variable("order", Tenants.order(first))
+                    .transientVariable("orders", keys.stream().map(Tenants::order).toList());
             if (channel.tenants()) {
-                builder.overrideProcessDefinitionTenantId(Tenants.tenant(key));
+                builder.overrideProcessDefinitionTenantId(Tenants.tenant(first));
             }
-            journal.instanceStarted(
-                    receiver,
-                    key,
-                    Span.of(() -> instances.put(receiver + key, builder.start().getId())));
+            Span start = Span.of(() -> {
+                String id = builder.start().getId();
+                keys.forEach(key -> instances.put(receiver + key, id));
+            });
+            keys.forEach(key -> journal.instanceStarted(receiver, key, start));
         }
     }
 

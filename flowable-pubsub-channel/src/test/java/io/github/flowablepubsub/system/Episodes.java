@@ -25,6 +25,7 @@ final class Episodes {
                 this::outage,
                 this::hookFails,
                 this::largeBodies,
+                this::keysShareAnInstance,
                 this::ordersTimeOut,
                 this::ordersTimeOut));
         if (channel.afterCorrelation()) {
@@ -97,6 +98,21 @@ final class Episodes {
         script.publish(script.burst(channel.cap() > 0 ? 5 : 9 * channel.streams(), "ordered", fault));
         script.add(new Step.ProbeOtherKeys(channel));
         script.release();
+    }
+
+    /** Slow steps, so that deliveries of different keys would overlap in the instance. */
+    private void keysShareAnInstance() {
+        List<Message> messages = script.burst(4, "loaded", Fault.SLOW);
+        List<String> keys = messages.stream().map(message -> message.content().key()).toList();
+        Step start = new Step.StartSharedInstance(channel, keys, dice.node());
+        boolean early = !channel.afterCorrelation() && dice.percent(50);
+        if (!early) {
+            script.add(start);
+        }
+        script.publish(messages);
+        if (early) {
+            script.add(start);
+        }
     }
 
     private void largeBodies() {

@@ -142,7 +142,7 @@ final class ModelChanges {
         @Override
         public void playOn(Driver driver) {
             var old = Deployments.deployOldVersion(driver.cluster.node(node), Receiver.SHIPPING, key);
-            driver.startInstance(channel, Receiver.SHIPPING, old.getKey(), key, node);
+            driver.startInstance(channel, Receiver.SHIPPING, old.getKey(), List.of(key), node);
         }
     }
 

@@ -47,7 +47,7 @@ final class OrderInvariant {
             application
                     .overlappingKeys()
                     .forEach(key -> journal.report(new Violation(
-                            null, Set.of(key), "two messages of key " + key + " were delivered at once")));
+                            null, Set.of(key), "a message of key " + key + " ran beside another of its key or instance")));
         }
     }
 

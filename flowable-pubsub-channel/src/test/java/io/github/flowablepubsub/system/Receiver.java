@@ -13,6 +13,8 @@ enum Receiver {
     INTAKE("ordered"),
     SHIPPING("packed", "shipped"),
     BILLING("paid"),
+    /** One instance waits for several keys at once. */
+    FREIGHT("loaded"),
     /** A unique start, whose instance runs until the history ends. */
     CONTRACT("signed"),
     /** A start event that shares its event with a suspended process and many active ones. Each channel broadcasts that event without a buffer. */
@@ -43,7 +45,7 @@ enum Receiver {
     }
 
     boolean isStartEvent() {
-        return this != SHIPPING && this != BILLING;
+        return this != SHIPPING && this != BILLING && this != FREIGHT;
     }
 
     static Receiver of(String event) {
@@ -66,7 +68,18 @@ enum Receiver {
 
     /** Returns the process element. One file may have several, so the ids of a start event's process begin with its key. */
     String process(String key) {
-        return "<process id=\"%s\">%s</process>".formatted(key, isStartEvent() ? started(key) : loop());
+        String waits = this == FREIGHT ? forEachOrder(loop()) : loop();
+        return "<process id=\"%s\">%s</process>".formatted(key, isStartEvent() ? started(key) : waits);
+    }
+
+    private static String forEachOrder(String elements) {
+        return """
+                <startEvent id="begin"/>%s
+                <subProcess id="each">
+                  <multiInstanceLoopCharacteristics flowable:collection="${orders}" flowable:elementVariable="order"/>%s
+                </subProcess>
+                """
+                .formatted(Models.flow("begin", "each"), elements);
     }
 
     private String started(String key) {

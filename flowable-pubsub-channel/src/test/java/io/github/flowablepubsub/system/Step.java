@@ -52,7 +52,15 @@ interface Step {
     record StartInstances(ChannelSpec channel, Receiver receiver, List<String> keys, int node) implements Step {
         @Override
         public void playOn(Driver driver) {
-            keys.forEach(key -> driver.startInstance(channel, receiver, receiver.name(), key, node));
+            keys.forEach(key -> driver.startInstance(channel, receiver, receiver.name(), List.of(key), node));
+        }
+    }
+
+    /** Starts one instance for all these keys, which have the same tenant. */
+    record StartSharedInstance(ChannelSpec channel, List<String> keys, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.startInstance(channel, Receiver.FREIGHT, Receiver.FREIGHT.name(), keys, node);
         }
     }
 
