@@ -106,15 +106,12 @@ class DedupKeyTest {
     }
 
     @Test
-    void theKeyMayBeAnAttribute_alsoOfWhatCantBeRead() {
+    void anUnreadableMessageTakesNoKeyFromItsAttribute() {
         Map<String, String> attributes = Map.of("ereignis", "A1");
-        String first = lab.publish("attribut", ByteString.copyFromUtf8("kaputt"), attributes);
-        assertThat(lab.inbox.messageInState(first, "PARKED").reason()).isEqualTo("UNREADABLE");
-        lab.publish("attribut", ByteString.copyFromUtf8("kaputt"), attributes);
-        acked("attribut");
-        Lab.eventually("counted", () -> row(first).duplicates() == 1);
-        String other = lab.publish("attribut", ByteString.copyFromUtf8("anders kaputt"), attributes);
-        assertThat(lab.inbox.messageInState(other, "PARKED").reason()).isEqualTo("DUPLICATE_CONFLICT");
+        for (String body : List.of("kaputt", "kaputt", "anders kaputt")) {
+            String id = lab.publish("attribut", ByteString.copyFromUtf8(body), attributes);
+            assertThat(lab.inbox.messageInState(id, "PARKED").reason()).isEqualTo("UNREADABLE");
+        }
     }
 
     /** The body alone does not say what a message is: its event and the header payload do, a trace context does not. */
