@@ -95,7 +95,9 @@ class DeclaredTypesTest {
         lab.inbox.messageInState(lab.publish("bestellungen", "{\"nr\": \"4712\"}"), "DONE");
         InboxTable.Row row = lab.inbox.messageInState(letters, "PARKED");
         assertThat(row.reason()).isEqualTo("UNREADABLE");
-        assertThat(row.error()).contains("nr", "bestellung", "whole number", "text").doesNotContain("geheim");
+        assertThat(row.error())
+                .contains("nr", "bestellung", "whole number", "text")
+                .doesNotContain("geheim");
         assertThat(List.of(lab.tasks(zero), lab.tasks(first), lab.tasks(second)))
                 .containsExactly(0L, 1L, 1L);
     }

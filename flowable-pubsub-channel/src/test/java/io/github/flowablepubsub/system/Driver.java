@@ -81,7 +81,8 @@ final class Driver {
                     .createProcessInstanceBuilder()
                     .processDefinitionKey(processKey)
                     .variable("order", Tenants.order(first))
-                    .transientVariable("orders", keys.stream().map(Tenants::order).toList());
+                    .transientVariable(
+                            "orders", keys.stream().map(Tenants::order).toList());
             if (channel.tenants()) {
                 builder.overrideProcessDefinitionTenantId(Tenants.tenant(first));
             }

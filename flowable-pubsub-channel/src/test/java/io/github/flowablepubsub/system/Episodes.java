@@ -103,7 +103,8 @@ final class Episodes {
     /** Slow steps, so that deliveries of different keys would overlap in the instance. */
     private void keysShareAnInstance() {
         List<Message> messages = script.burst(4, "loaded", Fault.SLOW);
-        List<String> keys = messages.stream().map(message -> message.content().key()).toList();
+        List<String> keys =
+                messages.stream().map(message -> message.content().key()).toList();
         Step start = new Step.StartSharedInstance(channel, keys, dice.node());
         boolean early = !channel.afterCorrelation() && dice.percent(50);
         if (!early) {

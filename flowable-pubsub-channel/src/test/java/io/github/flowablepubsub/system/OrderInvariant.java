@@ -47,7 +47,9 @@ final class OrderInvariant {
             application
                     .overlappingKeys()
                     .forEach(key -> journal.report(new Violation(
-                            null, Set.of(key), "a message of key " + key + " ran beside another of its key or instance")));
+                            null,
+                            Set.of(key),
+                            "a message of key " + key + " ran beside another of its key or instance")));
         }
     }
 
