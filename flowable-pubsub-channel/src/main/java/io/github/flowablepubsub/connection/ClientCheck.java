@@ -100,25 +100,10 @@ public final class ClientCheck {
 
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            return new ClientCall<>() {
-                @Override
-                public void start(Listener<A> listener, Metadata headers) {
-                    listener.onMessage(method.parseResponse(InputStream.nullInputStream()));
-                    listener.onClose(Status.OK, new Metadata());
-                }
-
-                @Override
-                public void request(int responses) {}
-
-                @Override
-                public void cancel(@Nullable String message, @Nullable Throwable cause) {}
-
-                @Override
-                public void halfClose() {}
-
-                @Override
-                public void sendMessage(Q message) {}
-            };
+            return new LocalCall<>(listener -> {
+                listener.onMessage(method.parseResponse(InputStream.nullInputStream()));
+                listener.onClose(Status.OK, new Metadata());
+            });
         }
     }
 }

@@ -44,7 +44,7 @@ final class TransportLease extends ManagedChannel {
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
         if (released.get() || (streamsRefused && method.getType() != MethodDescriptor.MethodType.UNARY)) {
-            return new RefusedCall<>();
+            return new LocalCall<>(listener -> listener.onClose(REFUSED, new Metadata()));
         }
         return new TrackedCall<>(shared.newCall(method, options));
     }
@@ -143,25 +143,5 @@ final class TransportLease extends ManagedChannel {
                 super.halfClose();
             }
         }
-    }
-
-    private static final class RefusedCall<Q, A> extends ClientCall<Q, A> {
-
-        @Override
-        public void start(Listener<A> listener, Metadata headers) {
-            listener.onClose(REFUSED, new Metadata());
-        }
-
-        @Override
-        public void request(int responses) {}
-
-        @Override
-        public void cancel(@Nullable String message, @Nullable Throwable cause) {}
-
-        @Override
-        public void halfClose() {}
-
-        @Override
-        public void sendMessage(Q message) {}
     }
 }
