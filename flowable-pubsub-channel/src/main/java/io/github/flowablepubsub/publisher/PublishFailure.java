@@ -2,6 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.version.Libraries;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.SocketException;
@@ -27,6 +28,9 @@ record PublishFailure(Status status, Throwable cause) {
 
     /** Returns whether the failure may pass by itself. */
     boolean isTransient() {
+        if (Libraries.areCauseOf(cause)) {
+            return false; // whichever status gRPC has wrapped it in
+        }
         return TRANSIENT.contains(status.getCode())
                 || lacksToken()
                 || NETWORK_ERRORS.stream().anyMatch(error -> Causes.include(cause, error));
@@ -49,6 +53,8 @@ record PublishFailure(Status status, Throwable cause) {
     }
 
     String describe() {
-        return cause.getMessage() + "; " + Advice.forPublish(status);
+        return Libraries.areCauseOf(cause)
+                ? Causes.root(cause) + "; " + Libraries.adviceForClient()
+                : cause.getMessage() + "; " + Advice.forPublish(status);
     }
 }

@@ -47,13 +47,18 @@ final class PublisherClients {
 
     /** Sends a request once, and waits for its outcome. */
     Result publish(PubSubConnection connection, PublishRequest request, Duration timeout) throws InterruptedException {
-        Client client;
         try {
-            client = client(connection);
+            return publish(connection, client(connection), request, timeout);
         } catch (UncheckedIOException e) {
             // The only I/O in creating a client is loading credentials.
             return new Failed(new PublishFailure(Status.UNAUTHENTICATED, cause(e)));
+        } catch (LinkageError e) {
+            return new Failed(new PublishFailure(Status.INTERNAL, e));
         }
+    }
+
+    private Result publish(PubSubConnection connection, Client client, PublishRequest request, Duration timeout)
+            throws InterruptedException {
         long start = System.nanoTime();
         Result result = call(client.topics, request, timeout);
         if (!(result instanceof Failed failed)) {
