@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
-import com.google.cloud.pubsub.v1.AckReplyConsumer;
+import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.connection.Advice;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -29,10 +29,13 @@ final class AckMonitor implements ClientInterceptor {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * While acks fail, redeliveries pile up and cause further acks. Without one for this long, another node has probably
-     * acked the messages, and an idle consumer must not stay down.
+     * Messages whose acks fail are redelivered, and acked again. If that stops for twice the longest gap so far, another
+     * node has probably acked them, and an idle consumer must not stay down. This is the shortest such silence.
      */
-    private static final Duration FORGET_AFTER = Duration.ofMinutes(2);
+    private static final Duration MIN_SILENCE = Duration.ofMinutes(2);
+
+    /** Pub/Sub's longest ack deadline plus its longest retry backoff. */
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(20);
 
     /** Since when acks fail, and why. */
     record Failure(Instant since, String error) {}
@@ -46,35 +49,26 @@ final class AckMonitor implements ClientInterceptor {
     private @Nullable Instant repeated;
 
     private Instant last = Instant.MIN;
+    private Duration silenceLimit = MIN_SILENCE;
     private @Nullable Status refusal;
 
     AckMonitor(InstantSource clock) {
         this.clock = clock;
     }
 
-    AckReplyConsumer watch(AckReplyConsumer reply) {
-        return new AckReplyConsumer() {
-            @Override
-            public void ack() {
-                acked();
-                reply.ack();
-            }
-
-            @Override
-            public void nack() {
-                reply.nack();
-            }
-        };
-    }
-
     synchronized void acked() {
-        forgetOldAcks();
-        last = clock.instant();
+        endFailureIfSilent();
+        Instant now = clock.instant();
         if (first == null) {
-            first = last;
-        } else if (repeated == null && isOlder(first, TIMEOUT)) {
-            repeated = last;
+            first = now;
+        } else {
+            Duration twiceTheGap = Duration.between(last, now).multipliedBy(2);
+            silenceLimit = Comparators.min(Comparators.max(silenceLimit, twiceTheGap), MAX_SILENCE);
+            if (repeated == null && isOlder(first, TIMEOUT)) {
+                repeated = now;
+            }
         }
+        last = now;
     }
 
     synchronized void answered(Status status) {
@@ -90,11 +84,12 @@ final class AckMonitor implements ClientInterceptor {
         first = null;
         repeated = null;
         refusal = null;
+        silenceLimit = MIN_SILENCE;
     }
 
     /** Returns null unless acks keep failing. */
     synchronized @Nullable Failure failure() {
-        forgetOldAcks();
+        endFailureIfSilent();
         if (first == null || repeated == null || !isOlder(repeated, TIMEOUT)) {
             return null;
         }
@@ -104,9 +99,10 @@ final class AckMonitor implements ClientInterceptor {
         return new Failure(first, "its acks keep failing, so Pub/Sub redelivers the messages: " + why);
     }
 
-    private void forgetOldAcks() {
-        if (first != null && isOlder(last, FORGET_AFTER)) {
-            reset();
+    /** Keeps the first ack, so that the next unconfirmed one is a failure again. */
+    private void endFailureIfSilent() {
+        if (isOlder(last, silenceLimit)) {
+            repeated = null;
         }
     }
 

@@ -242,7 +242,7 @@ final class ChannelConsumer {
         OutstandingMessage received = new OutstandingMessage(
                 message,
                 Instant.now(),
-                stalls.watch(message, from.acks.watch(reply)),
+                stalls.watch(message, reply),
                 () -> answered(from, size),
                 new AtomicBoolean(),
                 new KeyReader(context.reader(), null),
@@ -312,7 +312,7 @@ final class ChannelConsumer {
             if (unacked == null) {
                 condition.become(State.RUNNING, Instant.now(), check.fatalFinding());
             } else {
-                condition.become(State.CONNECTING, unacked.since(), unacked.error());
+                condition.failAcks(unacked);
             }
             renewIfDue(streams);
         } else {

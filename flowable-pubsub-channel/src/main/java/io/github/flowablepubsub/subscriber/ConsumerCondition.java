@@ -68,6 +68,15 @@ final class ConsumerCondition {
 
     /** Enters a state, or stays in it with another error. A lasting error is logged once a minute. */
     synchronized void become(State state, Instant since, @Nullable String error) {
+        enter(state, since, error, "consumes nothing from");
+    }
+
+    /** Reports that messages still arrive, but stay in Pub/Sub. */
+    synchronized void failAcks(AckMonitor.Failure failure) {
+        enter(State.CONNECTING, failure.since(), failure.error(), "can't ack the messages of");
+    }
+
+    private void enter(State state, Instant since, @Nullable String error, String effect) {
         if (isStopped()) {
             return;
         }
@@ -83,8 +92,9 @@ final class ConsumerCondition {
             }
             failureReported = true;
             log.warn(
-                    "Channel {} consumes nothing from {} since {}, and keeps retrying: {}",
+                    "Channel {} {} {} since {}, and keeps retrying: {}",
                     channel,
+                    effect,
                     subscription,
                     current.since(),
                     error);

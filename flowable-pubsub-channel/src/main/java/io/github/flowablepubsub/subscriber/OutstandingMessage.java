@@ -27,6 +27,7 @@ record OutstandingMessage(
     void ack() {
         if (answered.compareAndSet(false, true)) {
             onAnswer.run();
+            session.acks.acked();
             reply.ack();
         }
     }

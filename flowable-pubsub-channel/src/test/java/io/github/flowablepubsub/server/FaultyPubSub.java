@@ -24,7 +24,7 @@ public final class FaultyPubSub {
     private final Map<String, Status> refusals = new ConcurrentHashMap<>();
     private final Map<String, BooleanSupplier> lostConfirmations = new ConcurrentHashMap<>();
     private final Map<String, List<PubsubMessage>> refused = new ConcurrentHashMap<>();
-    private volatile Status ackStatus = Status.OK;
+    private final Map<String, Status> ackAnswers = new ConcurrentHashMap<>();
     private final AtomicInteger emptyAcks = new AtomicInteger();
     private final AtomicBoolean delaysNextMessage = new AtomicBoolean();
 
@@ -44,9 +44,9 @@ public final class FaultyPubSub {
         delaysNextMessage.set(true);
     }
 
-    /** Answers all acks with this status; {@code OK} accepts them again. */
-    public void answerAcks(Status status) {
-        ackStatus = status;
+    /** Answers the subscription's acks with this status; {@code OK} accepts them again. */
+    public void answerAcks(String subscription, Status status) {
+        ackAnswers.put(ResourceNames.subscription(subscription), status);
     }
 
     public void heal(String topic) {
@@ -111,8 +111,8 @@ public final class FaultyPubSub {
                 }
             } else if (request instanceof AcknowledgeRequest ack && ack.getAckIdsCount() == 0) {
                 emptyAcks.incrementAndGet();
-            } else if (request instanceof AcknowledgeRequest) {
-                refusal = ackStatus;
+            } else if (request instanceof AcknowledgeRequest ack) {
+                refusal = ackAnswers.getOrDefault(ack.getSubscription(), Status.OK);
             }
         }
 

@@ -62,12 +62,43 @@ class AckMonitorTest {
     }
 
     @Test
-    void unrelatedFailuresOfAQuietChannelDoNotAddUp() {
-        for (int i = 0; i < 2; i++) {
-            pass(300);
-            acks.acked();
-            acks.answered(Status.INVALID_ARGUMENT);
+    void aQuietChannelStaysDownBetweenItsFailingAcks() {
+        failAck();
+        pass(600);
+        for (int i = 0; i < 3; i++) {
+            failAck();
+            failAck();
+            pass(11);
+            assertThat(acks.failure()).isNotNull();
+            pass(600);
+            assertThat(acks.failure()).isNotNull();
         }
+    }
+
+    @Test
+    void rareFailuresAreReportedOnlyWhileARedeliveryMayCome() {
+        for (int day = 0; day < 2; day++) {
+            pass(86_400);
+            failAck();
+        }
+        pass(11);
+        assertThat(acks.failure()).isNotNull();
+
+        pass(1200);
+        assertThat(acks.failure()).isNull();
+
+        acks.acked();
+        assertThat(acks.failure()).as("while the next ack is in transit").isNull();
+    }
+
+    @Test
+    void failuresWithAConfirmationInBetweenDoNotAddUp() {
+        failAck();
+        pass(300);
+        acks.acked();
+        acks.answered(Status.OK);
+        pass(300);
+        failAck();
         pass(11);
 
         assertThat(acks.failure()).isNull();
@@ -87,6 +118,11 @@ class AckMonitorTest {
             acks.acked();
             pass(11);
         }
+    }
+
+    private void failAck() {
+        acks.acked();
+        acks.answered(Status.PERMISSION_DENIED);
     }
 
     private void pass(int seconds) {

@@ -30,7 +30,7 @@ class FailingAcksTest {
                 LogLines log = new LogLines()) {
             server.createTopic("acks");
             server.createSubscription("acks-sub", "acks");
-            pubSub.answerAcks(Status.PERMISSION_DENIED);
+            pubSub.answerAcks("acks-sub", Status.PERMISSION_DENIED);
             node.deployEvents(Map.of(
                     "e.event", Models.EVENT, "c.channel", Models.channel("acks", "acks-sub", "{}", Lab.FIXED, "")));
 
@@ -40,8 +40,9 @@ class FailingAcksTest {
                     .contains("acks keep failing", "PERMISSION_DENIED", "roles/pubsub.subscriber");
             Lab.eventually("the cause is logged", () -> log.all().stream()
                     .anyMatch(line -> line.startsWith("WARN Channel acks") && line.contains("acks keep failing")));
+            assertThat(log.all()).noneMatch(line -> line.startsWith("WARN Channel acks consumes nothing"));
 
-            pubSub.answerAcks(Status.OK);
+            pubSub.answerAcks("acks-sub", Status.OK);
             awaitWithTraffic(node, true);
         }
     }
