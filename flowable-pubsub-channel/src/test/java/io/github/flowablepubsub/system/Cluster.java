@@ -27,8 +27,7 @@ final class Cluster implements AutoCloseable {
     static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
     private static final Duration JOB_LOCK_TIME = Duration.ofSeconds(20);
 
-    private final FaultyPubSub pubSub = new FaultyPubSub();
-
+    final FaultyPubSub pubSub = new FaultyPubSub();
     final PubSubServer server = pubSub.server;
     final Database database;
     final DeliveryLedger ledger;

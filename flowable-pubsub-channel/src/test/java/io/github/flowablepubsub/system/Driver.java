@@ -22,6 +22,9 @@ final class Driver {
     /** Long enough to use up a message's delivery attempts, if it were nacked. */
     private static final Duration FULL_DISK = Duration.ofMillis(400);
 
+    /** Long enough for a node to take a message, and for the client to send its ack. */
+    private static final Duration FAILING_ACKS = Duration.ofMillis(400);
+
     final Cluster cluster;
     final Journal journal;
     final Observer observer;
@@ -140,6 +143,14 @@ final class Driver {
         steps.run();
         cluster.server.heal(channel.key());
         disrupted(channel);
+    }
+
+    void withFailingAcks(ChannelSpec channel, Runnable steps) {
+        cluster.pubSub.answerAcks(channel.key(), Status.INTERNAL);
+        steps.run();
+        Uninterruptibles.sleepUninterruptibly(FAILING_ACKS);
+        cluster.pubSub.answerAcks(channel.key(), Status.OK);
+        redeliver(channel, false);
     }
 
     void withFullDisk(Runnable steps) {

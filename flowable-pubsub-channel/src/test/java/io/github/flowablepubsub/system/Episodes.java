@@ -80,7 +80,8 @@ final class Episodes {
         }
         script.add(new Step.Outage(channel, meanwhile.steps()));
         script.resume();
-        script.publish(script.burst(3, "ordered", Fault.NONE));
+        List<Message> later = script.burst(3, "ordered", Fault.NONE);
+        script.add(roll % 2 == 0 ? new Step.PublishWhileAcksFail(channel, later) : new Step.Publish(channel, later));
     }
 
     private void hookFails() {

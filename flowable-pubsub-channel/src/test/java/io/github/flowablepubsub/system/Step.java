@@ -177,6 +177,14 @@ interface Step {
         }
     }
 
+    /** Pub/Sub refuses the channel's acks while these messages arrive, and then redelivers them. */
+    record PublishWhileAcksFail(ChannelSpec channel, List<Message> messages) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.withFailingAcks(channel, () -> new Publish(channel, messages).playOn(driver));
+        }
+    }
+
     /** Inserts into the inbox fail on both nodes while these steps happen. That excuses no nack. */
     record DiskFull(List<Step> meanwhile) implements Step {
         @Override
