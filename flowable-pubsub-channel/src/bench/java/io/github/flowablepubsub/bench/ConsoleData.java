@@ -47,6 +47,12 @@ final class ConsoleData {
               case mod(g, 2) when 0 then 'PARKED' else 'WAITING' end, 'NO_MATCH', '{}', now(), now() - interval '2 days', now() + interval '5 days' from
             """
                     .formatted(TYPO);
+    private static final String FAILING =
+            """
+            insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, REASON_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, NEXT_ATTEMPT_, LAST_ERROR_)
+            select 'rueckmeldungen', 'f' || g, '', 'auftragAbgeschlossen', 'F-' || g, 'F-' || g, 'OPEN', 'PROCESS_FAILED', '{}', now(), now(), now() + interval '1 hour',
+              'org.flowable.common.engine.api.FlowableException, caused by java.net.ConnectException at activity rechnung ‖ Step failed; The bank refused F-' || g from
+            """;
     private static final String FINISHED =
             """
             insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, FINISHED_AT_, INSTANCE_ID_)
@@ -79,7 +85,10 @@ final class ConsoleData {
 
     private ConsoleData() {}
 
-    /** Adds one unfinished message for every ten instances, one failed job for every twenty, and one audit entry for every two. */
+    /**
+     * Adds one unmatched message for every ten instances, one failing message and one failed job for every twenty, and
+     * one audit entry for every two.
+     */
     static void fill(Db db, int instances, int finished) throws SQLException {
         String series = db.series(1, instances);
         db.sql(
@@ -88,6 +97,7 @@ final class ConsoleData {
                 SUBSCRIPTIONS + series,
                 VARIABLES + series,
                 UNFINISHED + db.series(1, instances / 10),
+                FAILING + db.series(1, instances / 20),
                 FINISHED + db.series(1, finished),
                 AUDIT + db.series(1, Math.max(1000, instances / 2)),
                 STACK_TRACES + db.series(1, instances / 20),

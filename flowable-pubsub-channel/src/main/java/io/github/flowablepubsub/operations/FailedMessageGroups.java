@@ -47,7 +47,7 @@ final class FailedMessageGroups {
         Map<Kind, List<InboxMessage>> kinds = new LinkedHashMap<>();
         boolean complete = true;
         for (Reason reason : List.of(Reason.PROCESS_FAILED, Reason.INFRASTRUCTURE_FAILED)) {
-            InboxPage page = queries.page(OPEN_OR_PARKED.withReason(reason), 0, false, FailedMessages.MAX_GROUPED);
+            InboxPage page = queries.oldest(OPEN_OR_PARKED.withReason(reason), FailedMessages.MAX_GROUPED);
             complete &= page.next() == null;
             for (InboxMessage message : page.messages()) {
                 kinds.computeIfAbsent(Kind.of(message, reason), unused -> new ArrayList<>())

@@ -23,15 +23,20 @@ record MessageQueries(InboxTransactions transactions) {
         return page(filter, after, newest, false, limit);
     }
 
+    /** Returns only the first page, oldest first. */
+    InboxPage oldest(InboxFilter filter, int limit) {
+        return page(filter, 0, false, true, limit);
+    }
+
     /** Returns a page for a person, newest first. */
     InboxPage newest(InboxFilter filter, long before, int limit) {
         return page(filter, before, true, true, limit);
     }
 
-    private InboxPage page(InboxFilter filter, long after, boolean newest, boolean sortWaiting, int limit) {
+    private InboxPage page(InboxFilter filter, long after, boolean newest, boolean fewPages, int limit) {
         // One extra row reveals whether there is another page.
         List<InboxMessage> found =
-                transactions.call(session -> session.operators().page(filter, after, newest, sortWaiting, limit + 1));
+                transactions.call(session -> session.operators().page(filter, after, newest, fewPages, limit + 1));
         return found.size() <= limit
                 ? new InboxPage(found, null)
                 : new InboxPage(found.subList(0, limit), found.get(limit - 1).id());

@@ -28,10 +28,10 @@ public interface OperatorMapper {
      * page per state and merges them.
      *
      * @param after the id at which the previous page ended
-     * @param sortWaiting true if few pages are read: each then costs as much as there are waiting rows, but never reads
-     *     finished ones
+     * @param fewPages true if few pages are read: each then costs as much as there are open and waiting rows, but never
+     *     reads finished ones
      */
-    List<InboxMessage> page(InboxFilter filter, long after, boolean newest, boolean sortWaiting, int limit);
+    List<InboxMessage> page(InboxFilter filter, long after, boolean newest, boolean fewPages, int limit);
 
     /** Returns those of the given messages that match the filter, in any order. */
     List<InboxMessage> among(InboxFilter filter, Collection<Long> ids);

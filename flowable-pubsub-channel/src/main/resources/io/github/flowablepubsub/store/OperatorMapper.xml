@@ -61,14 +61,14 @@
     </sql>
 
     <!--
-        No index of PostgreSQL has all waiting rows in id order. If there are many, it walks the primary key, through
-        every finished row that is newer. With "sortWaiting" it sorts the waiting rows instead.
+        No index of PostgreSQL has all open or all waiting rows in id order. If there are many, it walks the primary
+        key, through the finished rows. With "fewPages" it sorts the rows of the state instead.
     -->
     <select id="page" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.inUtc"/>
         <foreach collection="filter.states" item="s" index="n" separator=" union all ">
         select <include refid="pubsub.utcHint"/> * from (
-            <bind name="sorted" value="sortWaiting == true and _databaseId == 'postgres' and s.name() == 'WAITING'"/>
+            <bind name="sorted" value="fewPages == true and _databaseId == 'postgres' and (s.name() == 'OPEN' or s.name() == 'WAITING')"/>
             select <include refid="inboxMessage"/> <include refid="inState"/>
             <if test="newest">and i.ID_ &lt; #{after}</if><if test="!newest">and i.ID_ > #{after}</if>
             <if test="sorted or s.name() == 'OPEN'"><include refid="partialIndex"/></if>
