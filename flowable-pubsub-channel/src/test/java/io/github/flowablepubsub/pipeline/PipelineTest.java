@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -252,6 +253,20 @@ class PipelineTest {
         InboxTable.Row bad = parked(lab.publish("eigene", ByteString.EMPTY, Map.of("art", "eins")));
         assertThat(bad.reason()).isEqualTo("UNREADABLE");
         assertThat(bad.error()).contains("kein FE am Anfang");
+    }
+
+    @Test
+    void anOperatorTypesTheMessageOfAnOwnPipeline() {
+        String instance = lab.startOrder("auf-eins", "typed");
+        var inbox = lab.node.pubsub.inbox();
+        String wait = inbox.search(instance).waiting().get(0).subscription();
+        var draft = inbox.draft(instance, wait, new ChannelId("eigene", ""), Map.of())
+                .orElseThrow();
+        assertThat(draft.problem()).contains("reads its messages with a bean");
+
+        byte[] body = {(byte) 0xFE, 't', 'y', 'p', 'e', 'd'};
+        inbox.enter(draft.channel(), draft.id(), body, Map.of("art", "eins"), "erika", "by phone");
+        Lab.eventually("delivered", () -> lab.tasks(instance) == 1);
     }
 
     @Test
