@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.flowable.engine.ManagementService;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
@@ -402,6 +403,7 @@ class IncidentTest extends ConsoleFixture {
             open("/overview", "Problems");
             browser.click(By.xpath("//ul[@aria-label='Counts']//a[contains(., '%s')]".formatted(list.getKey())));
             browser.textWith(list.getValue());
+            browser.wholePictures("list-" + list.getKey().replace(' ', '-'));
         }
 
         open("/messages?state=PARKED", "\n2 messages\n");
@@ -459,5 +461,51 @@ class IncidentTest extends ConsoleFixture {
         browser.type(By.name("why"), "by letter\n");
         browser.textWith("The message was entered");
         soon().until(() -> inbox.search("CLM-8301").waiting().stream().allMatch(WaitingInstance::optional));
+    }
+
+    @Test
+    @Order(12)
+    void anEditThatRemovesTheKeyIsWarnedOf() throws IOException {
+        open("/" + assess("CLM-9101", MessageState.WAITING).id(), "Edit and retry");
+        press("Edit and retry");
+        browser.type(By.name("payload"), Keys.chord(Keys.CONTROL, "a") + "{\"type\": \"damageAssessed\"}");
+        press("Preview");
+
+        browser.textWith("This edit removes the key CLM-9101");
+        browser.wholePictures("edit-no-key");
+        press("Cancel");
+    }
+
+    @Test
+    @Order(13)
+    void aFailingExternalWorkerJobIsOnTheOverview_andIsRetriedFromThere() throws IOException {
+        String model = MODEL.replace("id=\"claim\" name=\"Motor claim\"", "id=\"glass\" name=\"Glass claim\"")
+                .replace(
+                        "<userTask id=\"review\" name=\"Review the claim\"/>",
+                        "<serviceTask id='review' name='Check for fraud' flowable:type='external-worker' flowable:topic='fraud'/>");
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("glass.bpmn20.xml", model)
+                .deploy();
+        runtime.startProcessInstanceByKey("glass", "CLM-9201", Map.of("claim", "CLM-9201"));
+        ManagementService jobs = app.getBean(ManagementService.class);
+        var acquisition = jobs.createExternalWorkerJobAcquireBuilder().topic("fraud", Duration.ofHours(1));
+        String job = acquisition.acquireAndLock(1, "worker").get(0).getId();
+        jobs.createExternalWorkerJobFailureBuilder(job, "worker")
+                .errorMessage("The fraud service is unavailable")
+                .retryTimeout(Duration.ofHours(1))
+                .fail();
+
+        open("/overview", "Failed job: Being retried\\s+The fraud service is unavailable\\s+Check for fraud");
+        open("/jobs", "Glass claim");
+        browser.run("document.querySelectorAll('.unfold').forEach(button => button.click())");
+        browser.textWith("refused fay@example.com.*CLM-9201");
+        browser.wholePictures("jobs-unfolded");
+
+        open("/overview", "Glass claim");
+        press("Retry all: Check for fraud in Glass claim");
+        browser.click(By.cssSelector("dialog button.main"));
+        browser.textWith("1 job was retried");
+        assertThat(acquisition.acquireAndLock(1, "worker")).hasSize(1);
     }
 }

@@ -254,6 +254,8 @@ class StandstillTest extends ConsoleFixture {
         pressAndConfirm(".diagnosis button", "The job was retried");
         soon().until(() -> inbox.sends(1).channels().get(0).deadLettered() == 1);
         assertThat(verdict()).isEqualTo("1 Unsent");
+        open("/sends", "1 unsent event.*Dead-lettered refunded to customers for RMA-1001");
+        browser.wholePictures("sends");
         assertThat(firstSentence("RMA-1001"))
                 .isEqualTo("Sending refunded to customers has failed, and is out of retries.");
 
