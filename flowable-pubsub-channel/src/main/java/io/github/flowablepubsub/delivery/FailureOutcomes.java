@@ -11,6 +11,7 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.support.Causes;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +32,10 @@ final class FailureOutcomes {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         }
         String error = describe(failure, activity);
-        boolean inOwnCode = phase != Phase.DELIVERING;
-        boolean inHook = HookFailedException.isCauseOf(failure);
-        if (DatabaseFailures.isTransient(kind)
-                || (inOwnCode && !inHook && DatabaseFailures.isDatabasesFault(failure))) {
+        Optional<String> hook = HookFailedException.hookOf(failure);
+        boolean inOwnCode = phase != Phase.DELIVERING && hook.isEmpty();
+        if (DatabaseFailures.isTransient(kind) || (inOwnCode && DatabaseFailures.isDatabasesFault(failure))) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, error);
-        }
-        if (inHook) {
-            return Outcome.undelivered(Reason.PROCESS_FAILED, "The StoreHook failed: " + error);
         }
         if (inOwnCode && Causes.include(failure, LinkageError.class)) {
             return Outcome.undelivered(
@@ -49,9 +46,10 @@ final class FailureOutcomes {
             return Outcome.undelivered(
                     Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
         }
+        String text = hook.map(name -> "The " + name + " failed: ").orElse("") + error;
         return kind == FailureKind.PERMANENT
-                ? Outcome.failedPermanently(error)
-                : Outcome.undelivered(Reason.PROCESS_FAILED, error);
+                ? Outcome.failedPermanently(text)
+                : Outcome.undelivered(Reason.PROCESS_FAILED, text);
     }
 
     /**

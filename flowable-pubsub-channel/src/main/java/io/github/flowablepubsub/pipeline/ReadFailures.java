@@ -3,6 +3,7 @@ package io.github.flowablepubsub.pipeline;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
@@ -34,7 +35,10 @@ final class ReadFailures {
         if (failure instanceof RuntimeException e
                 && causes.stream().noneMatch(UnreadableException.class::isInstance)
                 && DatabaseFailures.isDatabasesFault(e)) {
-            throw e;
+            // A bean's query may work on the next try, so the message is retried as after a failed step.
+            throw Causes.include(e, DefinitionsUnavailableException.class)
+                    ? e
+                    : new HookFailedException("channel bean", e);
         }
         String details = causes.stream()
                 .filter(cause -> !(cause instanceof UnreadableException))

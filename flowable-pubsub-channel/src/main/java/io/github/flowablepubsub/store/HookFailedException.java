@@ -2,17 +2,29 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Causes;
+import java.util.Optional;
 import org.flowable.common.engine.api.FlowableException;
 
-/** Thrown when an application hook fails. Its own message never quotes a payload; that of its cause may. */
+/** Thrown when a hook or a channel's bean fails. Its own message never quotes a payload; that of its cause may. */
 @Internal
 public final class HookFailedException extends FlowableException {
 
     private static final long serialVersionUID = 1L;
 
-    HookFailedException(String hook, Throwable cause) {
+    private final String hook;
+
+    public HookFailedException(String hook, Throwable cause) {
         super("The application's " + hook + " failed with " + Causes.names(cause), cause);
+        this.hook = hook;
         setLogged(false);
+    }
+
+    /** Returns the name of the hook that caused this failure, if one did. */
+    public static Optional<String> hookOf(Throwable failure) {
+        return Causes.chain(failure).stream()
+                .filter(HookFailedException.class::isInstance)
+                .map(cause -> ((HookFailedException) cause).hook)
+                .findFirst();
     }
 
     /** Whether a hook caused this failure. */

@@ -40,6 +40,8 @@ public class HarmfulMessageTest {
         Object trouble = message.getHeaders().get("stoerung");
         if ("datenbank".equals(trouble)) {
             throw new FlowableException("Kundendatenbank", new SQLException("connection refused", "08001"));
+        } else if ("abfrage".equals(trouble)) {
+            throw new IllegalStateException(new SQLException("unknown article", "P0001"));
         } else if (trouble != null) {
             throw new IllegalStateException("kann nicht");
         }
@@ -107,6 +109,30 @@ public class HarmfulMessageTest {
             assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
             assertThat(parked.error()).contains("max_allowed_packet");
             lab.inbox.messageInState(second, "DONE");
+        }
+    }
+
+    @Test
+    public void aFilterWhoseQueryAlwaysFailsIsRetriedLikeAStep_andThenGivenUp() {
+        try (Lab lab = start(TestDatabase.H2)) {
+            lab.server.createTopic("filter");
+            lab.server.createSubscription("filter-sub", "filter");
+            lab.node.deployEvents(Map.of(
+                    "filter.channel",
+                    Models.channel(
+                            "filter",
+                            "filter-sub",
+                            "{\"retry\": {\"initialDelay\": \"PT0.05S\", \"giveUpAfter\": \"PT0.5S\"}}",
+                            "{\"jsonField\": \"typ\"}",
+                            ", \"eventFilterDelegateExpression\": \"${filter}\"")));
+
+            String message = lab.publish(
+                    "filter", ByteString.copyFromUtf8(body("fertig", "a", "")), Map.of("stoerung", "abfrage"));
+
+            InboxTable.Row parked = lab.inbox.messageInState(message, "PARKED");
+            assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
+            assertThat(parked.attempts()).isGreaterThan(1);
+            assertThat(parked.error()).contains("The channel bean failed", "unknown article");
         }
     }
 
