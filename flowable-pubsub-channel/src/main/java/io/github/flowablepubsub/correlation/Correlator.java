@@ -108,7 +108,7 @@ public class Correlator {
         RegisteredChannel channel = pending.parsed().channel();
         Incoming message = pending.parsed().incoming();
         return traced(channel, message, () -> {
-            locks.beginSearch();
+            locks.beginSearch(message);
             Found found = underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
@@ -116,7 +116,7 @@ public class Correlator {
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
                 ReadResult withBody = reader.readWithBody(channel, message);
-                locks.beginSearch();
+                locks.beginSearch(message);
                 found = underLocks(
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
@@ -377,7 +377,7 @@ public class Correlator {
      */
     public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
         Route route = routeByHand(channel, () -> reader.readWithBody(channel, message));
-        locks.beginSearch();
+        locks.beginSearch(message);
         EventSubscription to =
                 underLocks(locks, () -> ReceiverSelection.byHand(route.find(), receiver, receivers::details), List::of);
         if (receivers.isSuspended(to)) {

@@ -21,7 +21,7 @@ public final class InstanceBusyException extends FlowableException {
         setLogged(false); // expected under concurrency, and handled
     }
 
-    /** Returns the id of the busy instance. If another node has one of several, it is the first of them. */
+    /** Returns the id of the busy instance. */
     public String instance() {
         return instance;
     }

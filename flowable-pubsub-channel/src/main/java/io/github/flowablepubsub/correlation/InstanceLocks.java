@@ -1,10 +1,10 @@
 package io.github.flowablepubsub.correlation;
 
-import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper;
-import java.time.Duration;
+import io.github.flowablepubsub.store.InstanceLockMapper.Patience;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class InstanceLocks implements AutoCloseable {
 
-    /** The most instances in one statement. */
-    private static final int PAGE = 500;
-
     private final InstanceTurns turns;
     private final Receivers receivers;
     private final boolean patient;
@@ -42,6 +39,7 @@ public final class InstanceLocks implements AutoCloseable {
     private boolean searchOutdated;
 
     private boolean lockedOnOtherNode;
+    private String messageId = "";
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
         this.turns = turns;
@@ -50,7 +48,8 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     /** Marks the start of the search for receivers. A lock may discard the entities that were loaded since. */
-    void beginSearch() {
+    void beginSearch(Incoming message) {
+        messageId = String.valueOf(message.messageId());
         Set<CachedEntity> cached = new HashSet<>();
         cachedEntities().forEach(cached::addAll);
         cachedBefore = cached;
@@ -98,38 +97,47 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     private void lock(List<String> instances) {
+        List<String> slow = instances.stream().filter(turns::isSlow).toList();
+        Patience patience = slow.isEmpty() ? patienceFor(instances) : Patience.NONE;
+        lock(slow, Patience.NONE); // first, so that the others stay free while its step hangs
+        lock(instances.stream().filter(instance -> !locked.contains(instance)).toList(), patience);
+        if (searchOutdated) {
+            cachedEntities().forEach(entities -> entities.removeIf(cached -> !cachedBefore.contains(cached)));
+        }
+    }
+
+    private Patience patienceFor(List<String> instances) {
+        if (!locked.isEmpty()) {
+            return Patience.NONE; // the other delivery may be waiting for a lock of this one
+        } else if (instances.size() == 1) {
+            return patient ? Patience.SHORT : Patience.NONE;
+        }
         // Without waiting, a message for several instances might never find all of them free.
-        boolean waits = (patient || covered.size() > 1) && !turns.isSlow(instances);
+        return turns.hasWaitedInVain(messageId) ? Patience.LONG : Patience.SHORT;
+    }
+
+    private void lock(List<String> instances, Patience patience) {
         locked.addAll(instances);
         try {
-            turns.take(this, instances, waits ? InstanceLockMapper.PATIENCE : Duration.ZERO);
-            Lists.partition(instances, PAGE).forEach(page -> lockInDatabase(page, waits));
+            turns.take(this, instances, patience.duration());
+            instances.forEach(instance -> lockInDatabase(instance, patience));
         } catch (InstanceBusyException e) {
-            if (waits) {
-                turns.setSlow(instances, true);
+            if (patience != Patience.NONE) {
+                turns.waitedInVain(messageId, e.instance());
             }
             throw e;
         }
-        turns.setSlow(instances, false);
-        if (searchOutdated) {
-            cachedEntities().forEach(entities -> entities.removeIf(this::mayBeStale));
-        }
     }
 
-    private void lockInDatabase(List<String> instances, boolean waits) {
+    private void lockInDatabase(String instance, Patience patience) {
         InstanceLockMapper rows = InboxSession.of(Context.getCommandContext()).instanceLocks();
         try {
-            int newRows = waits ? rows.lock(instances) : rows.tryLock(instances);
-            searchOutdated |= newRows != instances.size(); // an instance without a row has had no delivery
+            searchOutdated |= !rows.lock(instance, patience);
         } catch (RuntimeException e) {
             lockedOnOtherNode = InstanceLockMapper.isLockedElsewhere(e);
-            throw lockedOnOtherNode ? new InstanceBusyException(instances.get(0), true) : e;
+            throw lockedOnOtherNode ? new InstanceBusyException(instance, true) : e;
         }
-    }
-
-    /** Subscriptions stay, because the delivery holds on to them, and checks each before it triggers. */
-    private boolean mayBeStale(CachedEntity cached) {
-        return !cachedBefore.contains(cached) && !(cached.getEntity() instanceof EventSubscription);
+        turns.locked(instance);
     }
 
     private static List<Collection<CachedEntity>> cachedEntities() {

@@ -1,13 +1,14 @@
 package io.github.flowablepubsub.correlation;
 
-import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.Internal;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -18,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 @Internal
 public final class InstanceTurns {
 
-    /** How long nobody waits for instances again after a wait has timed out, unless they become free. */
-    private static final Duration KNOWN_AS_SLOW = Duration.ofSeconds(15);
+    /** How long a wait that has timed out is remembered. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
     /** Is notified when no delivery of this node is left in an instance. */
     public interface Listener {
@@ -34,12 +35,21 @@ public final class InstanceTurns {
     /** The deliveries that have asked for each instance. It is the turn of the first. */
     private final SetMultimap<String, InstanceLocks> queues = LinkedHashMultimap.create();
 
-    private final Cache<List<String>, Boolean> slow = CacheBuilder.newBuilder()
-            .expireAfterWrite(KNOWN_AS_SLOW)
-            .maximumSize(1000)
-            .build();
+    /** The instances that have outlasted a wait, and have not been free since. */
+    private final Set<String> slow = expiringSet();
+
+    /** The ids of the messages that have waited in vain. */
+    private final Set<String> timedOut = expiringSet();
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    private static Set<String> expiringSet() {
+        return Collections.newSetFromMap(CacheBuilder.newBuilder()
+                .expireAfterWrite(REMEMBERED)
+                .maximumSize(1000)
+                .<String, Boolean>build()
+                .asMap());
+    }
 
     /** Adds a listener, which is called on the thread of the delivery that has left. */
     public void addListener(Listener listener) {
@@ -55,14 +65,14 @@ public final class InstanceTurns {
      * Queues a delivery for all these instances at once, and waits until it is its turn in each. Whatever the result,
      * it must {@link #leave} them.
      *
-     * @throws InstanceBusyException if its turn has not come in time
+     * @throws InstanceBusyException if its turn has not come in time, or another wait has found the instance slow
      */
     synchronized void take(InstanceLocks delivery, List<String> instances, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         instances.forEach(instance -> queues.put(instance, delivery));
         for (String instance : instances) {
             while (!queues.get(instance).iterator().next().equals(delivery)) {
-                if (!awaitChange(end)) {
+                if (isSlow(instance) || !awaitChange(end)) {
                     throw new InstanceBusyException(instance, false);
                 }
             }
@@ -91,16 +101,23 @@ public final class InstanceTurns {
         listeners.forEach(listener -> free.forEach(instance -> listener.left(instance, onOtherNode)));
     }
 
-    /** Returns whether a wait for these instances has just timed out. Further ones would only hold more threads. */
-    boolean isSlow(List<String> instances) {
-        return slow.getIfPresent(instances) != null;
+    /** Records that a message has waited for an instance in vain. */
+    void waitedInVain(String messageId, String instance) {
+        timedOut.add(messageId);
+        slow.add(instance);
     }
 
-    void setSlow(List<String> instances, boolean isSlow) {
-        if (isSlow) {
-            slow.put(instances, true);
-        } else {
-            slow.invalidate(instances);
-        }
+    /** Records that a delivery has got the instance, so that the step that was slow has ended. */
+    void locked(String instance) {
+        slow.remove(instance);
+    }
+
+    /** Returns whether a step in the instance has outlasted a wait. Further waits would only hold up more messages. */
+    boolean isSlow(String instance) {
+        return slow.contains(instance);
+    }
+
+    boolean hasWaitedInVain(String messageId) {
+        return timedOut.contains(messageId);
     }
 }

@@ -75,13 +75,8 @@ final class DeliveryAttempt {
     /** The id of the activity at which the process failed; null if unknown. */
     private @Nullable String failedAt;
 
-    /**
-     * Prepares an attempt.
-     *
-     * @param patient whether it waits a few seconds for another delivery in its instance, instead of stepping aside
-     */
-    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory, boolean patient) {
-        this.instances = context.correlator().newLocks(patient);
+    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory) {
+        this.instances = context.correlator().newLocks(false);
         this.context = context;
         this.channel = channel;
         this.memory = memory;

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.correlation.InstanceBusyException;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -40,12 +41,22 @@ public final class DirectDelivery {
     private final MessageStore store;
     private final NodeCapacity capacity;
     private final DatabaseProbe probe;
+    private final InstanceWaits<Waiter> instanceWaits;
 
     public DirectDelivery(DeliveryContext context, MessageStore store, NodeCapacity capacity, DatabaseProbe probe) {
         this.context = context;
         this.store = store;
         this.capacity = capacity;
         this.probe = probe;
+        this.instanceWaits = InstanceWaits.following(context.correlator().turns(), Waiter::channel, Waiter::retryAfter);
+    }
+
+    /** Holds a message while its instance is busy. */
+    public interface Waiter {
+        ChannelId channel();
+
+        /** Tries the message again after a delay, which may be zero. Must not block. */
+        void retryAfter(Duration delay);
     }
 
     /** How a delivery has ended. */
@@ -62,6 +73,9 @@ public final class DirectDelivery {
 
     /** The delivery was rolled back because the channel is paused. The message must be held, not nacked. */
     public record Paused() implements Result {}
+
+    /** Another delivery runs in the message's instance. The message must be held, not nacked. */
+    public record Busy(InstanceBusyException cause) implements Result {}
 
     /** The failure concerns the whole node. The message must be held and retried, not nacked. */
     public record Outage(Throwable failure) implements Result {}
@@ -113,6 +127,16 @@ public final class DirectDelivery {
         }
     }
 
+    /** Has the waiter retried when it is its turn in the busy instance. */
+    public void startWaiting(Waiter waiter, Busy busy) {
+        instanceWaits.tried(waiter, busy.cause());
+    }
+
+    /** Leaves the turn to the next waiter. Does nothing if this one does not wait. */
+    public void stopWaiting(Waiter waiter) {
+        instanceWaits.tried(waiter, null);
+    }
+
     /** Logs and counts that a message is nacked. */
     public void report(NewMessage message, Rejected rejected) {
         context.reporter().rejected(message, rejected.reason(), rejected.error());
@@ -139,7 +163,7 @@ public final class DirectDelivery {
     private Result retryRaces(NewMessage message, RegisteredChannel channel, BodyReservation memory) {
         Lane needed = message.lane();
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory, true);
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
             try {
                 createLockRow(needed);
                 // The row is not committed while the attempt runs, so it is never marked.
@@ -147,7 +171,9 @@ public final class DirectDelivery {
                         new InWorkMark(), session -> insertAndDeliver(session, message, channel, attempt)));
             } catch (PausedException e) {
                 return new Paused();
-            } catch (BodyReservation.NotGrantedException | InstanceBusyException e) {
+            } catch (InstanceBusyException e) {
+                return new Busy(e);
+            } catch (BodyReservation.NotGrantedException e) {
                 return new Rejected(Reason.HELD_BACK, e.getMessage());
             } catch (RejectedException e) {
                 return new Rejected(e.reason, e.getMessage());

@@ -36,7 +36,7 @@ public final class InboxDelivery {
     private final DeliveryContext context;
     private final Rekeying rekeying;
     private final MemoryWaits memoryWaits;
-    private final InstanceWaits instanceWaits;
+    private final InstanceWaits<Lane> instanceWaits;
     private final Consumer<Lane> relay;
     private final FailureRecorder recorder;
 
@@ -44,7 +44,7 @@ public final class InboxDelivery {
             DeliveryContext context,
             Rekeying rekeying,
             MemoryWaits memoryWaits,
-            InstanceWaits instanceWaits,
+            InstanceWaits<Lane> instanceWaits,
             Consumer<Lane> relay) {
         this.context = context;
         this.rekeying = rekeying;
@@ -125,7 +125,7 @@ public final class InboxDelivery {
             busy = e;
             next = Next.IDLE;
         } finally {
-            instanceWaits.visited(lane, busy);
+            instanceWaits.tried(lane, busy);
             if (waitsForMemory) {
                 memoryWaits.keep(lane, memory);
             } else {

@@ -8,7 +8,7 @@ import io.github.flowablepubsub.store.InboxSession;
 record LaneVisit(RegisteredChannel channel, Lane lane, BodyReservation memory, InWorkMark mark) {
 
     DeliveryAttempt newAttempt(DeliveryContext context) {
-        return new DeliveryAttempt(context, channel, memory, false);
+        return new DeliveryAttempt(context, channel, memory);
     }
 
     /** Locks the lane, and removes the mark of an earlier attempt. Returns false if another transaction has the lane. */

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.primitives.Longs;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.correlation.InstanceBusyException;
 import io.github.flowablepubsub.correlation.RunningActivity;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -169,8 +170,20 @@ public final class RunningDeliveries {
             }
             try {
                 return process.get();
+            } catch (InstanceBusyException e) {
+                forgiveTimeout();
+                throw e;
             } finally {
                 leaveProcess();
+            }
+        }
+
+        /** The time went into the wait for another delivery, and no step has run. */
+        private synchronized void forgiveTimeout() {
+            inProcess = false;
+            if (timedOut) {
+                timedOut = false;
+                var unused = Thread.interrupted();
             }
         }
 

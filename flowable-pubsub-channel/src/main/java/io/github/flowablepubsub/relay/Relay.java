@@ -66,7 +66,7 @@ public final class Relay {
     private final Predicate<ChannelId> paused;
     private final LaneQueue queue;
     private final MemoryWaits memoryWaits;
-    private final InstanceWaits instanceWaits;
+    private final InstanceWaits<Lane> instanceWaits;
     private final InboxDelivery delivery;
     private final Sweep sweep;
     private final MissedWakeUps missed;
@@ -98,7 +98,7 @@ public final class Relay {
         this.queue = lanes;
         this.memoryWaits =
                 new MemoryWaits(capacity.delivering(), lane -> lanes.offer(lane, ReadyLanes.Priority.GRANTED));
-        this.instanceWaits = InstanceWaits.following(context.correlator().turns(), (lane, delay) -> {
+        this.instanceWaits = InstanceWaits.following(context.correlator().turns(), Lane::channel, (lane, delay) -> {
             if (delay.isZero()) {
                 lanes.offer(lane);
             } else {

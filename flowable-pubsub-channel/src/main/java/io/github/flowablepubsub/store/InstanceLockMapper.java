@@ -6,7 +6,6 @@ import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import org.apache.ibatis.annotations.Param;
 
@@ -20,18 +19,45 @@ public interface InstanceLockMapper {
     /** The pseudo-channel that owns the lock rows. */
     ChannelId CHANNEL = new ChannelId("#instance", "");
 
-    /** How long {@link #lock} waits for another transaction. */
-    Duration PATIENCE = Duration.ofSeconds(5);
+    /** How long a delivery waits for another one. */
+    enum Patience {
+        NONE(0),
+        SHORT(5),
+        /** Below the 50 seconds after which MySQL and MariaDB give up a lock by default. */
+        LONG(45);
+
+        private final int seconds;
+
+        Patience(int seconds) {
+            this.seconds = seconds;
+        }
+
+        public Duration duration() {
+            return Duration.ofSeconds(seconds);
+        }
+    }
 
     /**
-     * Locks the instances, or fails if one stays locked elsewhere.
+     * Locks an instance, or fails if it stays locked elsewhere.
      *
-     * @return the number of the instances if none of them had a lock row; otherwise another number
+     * @return whether the lock row is new, so that no delivery can have committed in the instance just before
      */
-    int lock(@Param("many") List<String> instances);
+    default boolean lock(String instance, Patience patience) {
+        int newRows =
+                switch (patience) {
+                    case NONE -> tryLock(instance);
+                    case SHORT -> lockAfterShortWait(instance);
+                    case LONG -> lockAfterLongWait(instance);
+                };
+        return newRows == 1;
+    }
 
-    /** Does the same as {@link #lock}, but fails as soon as the database allows if one is locked elsewhere. */
-    int tryLock(@Param("many") List<String> instances);
+    /** Fails as soon as the database allows. Each patience has a statement, because MyBatis fixes its timeout. */
+    int tryLock(@Param("instance") String instance);
+
+    int lockAfterShortWait(@Param("instance") String instance);
+
+    int lockAfterLongWait(@Param("instance") String instance);
 
     /** Returns whether one of these statements has failed because another transaction has a lock. */
     static boolean isLockedElsewhere(Throwable failure) {

@@ -210,7 +210,7 @@ final class ChannelConsumer {
         }
         condition.resume();
         intake.resume(this::restartAndNackAll);
-        PullSession started = new PullSession(subscription, connection(), this::subscribersFor);
+        PullSession started = new PullSession(subscription, connection(), flow, this::subscribersFor);
         session = started;
         started.start();
     }

@@ -2,7 +2,9 @@ package io.github.flowablepubsub.subscriber;
 
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.DirectDelivery;
+import io.github.flowablepubsub.delivery.DirectDelivery.Busy;
 import io.github.flowablepubsub.delivery.DirectDelivery.Result;
+import io.github.flowablepubsub.delivery.DirectDelivery.Waiter;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
@@ -10,18 +12,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The intake for {@code policy.ack: afterCorrelation}. It delivers each message on the subscriber's callback thread,
- * and acks it after the commit. A message that is not delivered is nacked. Thread safe.
+ * and acks it after the commit. A message that is not delivered is nacked, unless its instance is busy. Thread safe.
  */
 final class DeliverThenAck extends MessageIntake {
 
     private final DirectDelivery delivery;
     private final int threads;
-
-    /** How many messages can be in work at once, given the threads and the flow control. */
-    private final long slots;
+    private final HeldMessages held;
 
     private volatile boolean stopping;
 
@@ -35,7 +36,7 @@ final class DeliverThenAck extends MessageIntake {
         int all = threadsPerStream * consumer.parallelPullCount();
         int cap = consumer.maxConcurrentDeliveries();
         this.threads = cap == 0 ? all : Math.min(all, cap);
-        this.slots = Math.min(threads, consumer.maxOutstandingMessages());
+        this.held = new HeldMessages(channel.id(), threads, this::deliver);
     }
 
     @Override
@@ -45,45 +46,59 @@ final class DeliverThenAck extends MessageIntake {
 
     @Override
     void add(OutstandingMessage received) {
+        held.deliverOrHold(received);
+    }
+
+    /** Acks or nacks a message, or has the waiter retried when the message's instance is free. */
+    private void deliver(OutstandingMessage received, Waiter waiter) {
+        Busy busyInstance = null;
         enter();
         try {
             if (!received.followsNacked()) {
-                deliverWithRetries(received);
+                busyInstance = deliverWithRetries(received, waiter);
             }
         } finally {
             leave();
-            nackInOrder(List.of(received));
-        }
-    }
-
-    /** Delivers a message. Holds it while the channel is paused, or the database or the schema service fails. */
-    private void deliverWithRetries(OutstandingMessage received) {
-
-        try (DatabaseWaits.Wait wait = databaseWaits.begin(() -> isStopped(received))) {
-            boolean finished = false;
-            while (!finished && !isStopped(received)) {
-                finished = deliverOrWait(received, wait);
+            if (busyInstance == null) {
+                delivery.stopWaiting(waiter);
+                nackInOrder(List.of(received));
+            } else {
+                delivery.startWaiting(waiter, busyInstance);
             }
         }
     }
 
-    /** Returns false if the message needs another try. Otherwise it is acked, or the caller nacks it. */
-    private boolean deliverOrWait(OutstandingMessage received, DatabaseWaits.Wait wait) {
-        RegisteredChannel current = context.channels().find(channel).orElse(null);
-        if (current == null) {
-            return true;
-        }
-        try {
-            return answer(received, deliverWithinMemory(current, received), wait);
-        } catch (SchemaUnavailableException e) {
-            wait.retryWithoutTimeout();
-            return false;
-        } catch (RuntimeException | OutOfMemoryError e) {
-            return givesUp(wait, e);
+    /**
+     * Delivers a message. Keeps it on this thread while the channel is paused, or the database or the schema service
+     * fails.
+     *
+     * @return null unless the message's instance is busy
+     */
+    private @Nullable Busy deliverWithRetries(OutstandingMessage received, Waiter waiter) {
+        try (DatabaseWaits.Wait wait = databaseWaits.begin(() -> isStopped(received))) {
+            boolean finished = false;
+            while (!finished && !isStopped(received)) {
+                try {
+                    Tried tried = context.channels()
+                            .find(channel)
+                            .map(current -> deliverWithinMemory(current, received))
+                            .orElse(null);
+                    if (tried != null && tried.result() instanceof Busy busyInstance) {
+                        return busyInstance;
+                    }
+                    delivery.stopWaiting(waiter); // the next one must not wait for the retries of this one
+                    finished = tried == null || answer(received, tried, wait);
+                } catch (SchemaUnavailableException e) {
+                    wait.retryWithoutTimeout();
+                } catch (RuntimeException | OutOfMemoryError e) {
+                    finished = givesUp(wait, e);
+                }
+            }
+            return null;
         }
     }
 
-    /** Acts on the result of a try. Returns false if the message needs another. */
+    /** Acts on the result of a try. Returns false if the message needs another. Otherwise it is acked, or the caller nacks it. */
     private boolean answer(OutstandingMessage received, Tried tried, DatabaseWaits.Wait wait) {
         Result result = tried.result();
         if (result instanceof DirectDelivery.Committed done) {
@@ -96,7 +111,8 @@ final class DeliverThenAck extends MessageIntake {
             wait.retryWithoutTimeout();
             return false;
         } else if (result instanceof DirectDelivery.Rejected rejected) {
-            if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED && wait.retryAlone(rejected.error(), this::isFull)) {
+            if (rejected.reason() == Reason.INFRASTRUCTURE_FAILED
+                    && wait.retryAlone(rejected.error(), () -> isFull(received.session()))) {
                 return false;
             }
             delivery.report(tried.row(), rejected);
@@ -113,8 +129,9 @@ final class DeliverThenAck extends MessageIntake {
         return true;
     }
 
-    private synchronized boolean isFull() {
-        return busy.size() >= slots;
+    /** Returns whether other messages lack a thread, or can't arrive. */
+    private synchronized boolean isFull(PullSession session) {
+        return busy.size() >= threads || session.flow.isUsedUp();
     }
 
     private boolean isStopped(OutstandingMessage received) {
@@ -148,8 +165,13 @@ final class DeliverThenAck extends MessageIntake {
      * they reach a callback thread.
      */
     @Override
-    synchronized void stop(long timeoutMillis) {
+    void stop(long timeoutMillis) {
         stopping = true;
+        held.release();
+        awaitOrInterrupt(timeoutMillis);
+    }
+
+    private synchronized void awaitOrInterrupt(long timeoutMillis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         try {
             while (!busy.isEmpty() && end - System.nanoTime() > 0) {

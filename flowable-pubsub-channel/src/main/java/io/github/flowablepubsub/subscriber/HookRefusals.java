@@ -60,10 +60,10 @@ final class HookRefusals {
         if (held.isEmpty()) {
             retryAt = now.plus(DatabaseWaits.BACKOFF.delayAfter(Duration.between(arrival, now)));
         }
-        boolean holds = DatabaseFailures.isTransient(DatabaseFailures.kind(failure))
-                && Comparators.max(now, retryAt).isBefore(arrival.plus(timeout))
-                && !wasFull
-                && !isFull();
+        boolean mayPass = DatabaseFailures.isTransient(DatabaseFailures.kind(failure))
+                || DatabaseFailures.breaksConnection(failure);
+        boolean holds =
+                mayPass && Comparators.max(now, retryAt).isBefore(arrival.plus(timeout)) && !wasFull && !isFull();
         (holds ? heldLanes : refusedLanes).add(item.row().lane());
         var unused = admits(item);
         log.debug("Failure of the StoreHook", failure);

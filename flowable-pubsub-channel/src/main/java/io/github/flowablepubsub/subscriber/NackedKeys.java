@@ -27,9 +27,13 @@ final class NackedKeys {
         this.ordering = ordering;
     }
 
+    boolean isOrdered(PubsubMessage message) {
+        return ordering.isOrdered() && !message.getOrderingKey().isEmpty();
+    }
+
     /** Does nothing on a subscription without ordering, which would not redeliver the nacked message first. */
     void add(PubsubMessage message) {
-        if (ordering.isOrdered() && !message.getOrderingKey().isEmpty()) {
+        if (isOrdered(message)) {
             nacked.computeIfAbsent(message.getOrderingKey(), any -> ConcurrentHashMap.newKeySet())
                     .add(message.getMessageId());
         }

@@ -42,6 +42,11 @@ record OutstandingMessage(
         return first;
     }
 
+    /** Returns a key that is equal for the messages that Pub/Sub keeps in order. */
+    Object sequence() {
+        return nackedKeys.isOrdered(message) ? message.getOrderingKey() : new Object();
+    }
+
     int size() {
         return message.getSerializedSize();
     }

@@ -20,6 +20,7 @@ final class PullSession {
 
     final PubSubConnection connection;
     final PullStreams streams;
+    final StreamFlowControl flow;
     final AckMonitor acks = new AckMonitor(InstantSource.system());
 
     /** The number of messages that this session has received and that are not acked or nacked yet. */
@@ -33,8 +34,10 @@ final class PullSession {
         List<SubscriberFactory.Built> build(PullSession session) throws IOException;
     }
 
-    PullSession(String subscription, PubSubConnection connection, ClientBuilder builder) throws IOException {
+    PullSession(String subscription, PubSubConnection connection, StreamFlowControl flow, ClientBuilder builder)
+            throws IOException {
         this.connection = connection;
+        this.flow = flow;
         this.streams = new PullStreams(subscription);
         this.clients = builder.build(this);
     }

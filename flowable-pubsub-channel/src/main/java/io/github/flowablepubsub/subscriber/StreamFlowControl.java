@@ -88,8 +88,16 @@ final class StreamFlowControl implements ClientInterceptor {
      * still outstanding are subtracted.
      */
     private synchronized Limit limitOfNewStream() {
-        long bytes = Math.min(settings.maxOutstandingBytes().bytes(), capacity.outstandingBytesPerSubscription());
-        return new Limit(perStream(settings.maxOutstandingMessages(), heldMessages), perStream(bytes, heldBytes));
+        return new Limit(perStream(settings.maxOutstandingMessages(), heldMessages), perStream(maxBytes(), heldBytes));
+    }
+
+    /** Returns whether the outstanding messages may fill a stream. Those that wait in the client library count too. */
+    synchronized boolean isUsedUp() {
+        return heldMessages >= perStream(settings.maxOutstandingMessages(), 0) || heldBytes >= perStream(maxBytes(), 0);
+    }
+
+    private long maxBytes() {
+        return Math.min(settings.maxOutstandingBytes().bytes(), capacity.outstandingBytesPerSubscription());
     }
 
     private long perStream(long limit, long held) {

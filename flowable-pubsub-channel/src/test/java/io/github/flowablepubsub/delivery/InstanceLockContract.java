@@ -14,7 +14,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InstanceLockMapper;
+import io.github.flowablepubsub.store.InstanceLockMapper.Patience;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.engine.RuntimeService;
@@ -37,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** At most one delivery runs in an instance, on two nodes. A message with the text "slow" blocks in its step. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -211,18 +212,16 @@ abstract class InstanceLockContract {
     }
 
     /** A delivery relies on this to skip its second search. */
-    @Test
-    void theLockTellsWhetherAnInstanceHasHadADelivery() {
-        assertThat(withLocks(locks -> locks.tryLock(List.of("i1")))).isEqualTo(1);
-        assertThat(withLocks(locks -> locks.lock(List.of("i2", "i3")))).isEqualTo(2);
-
-        assertThat(withLocks(locks -> locks.tryLock(List.of("i1")))).isNotEqualTo(1);
-        assertThat(withLocks(locks -> locks.lock(List.of("i3", "i4")))).isNotEqualTo(2);
+    @ParameterizedTest
+    @EnumSource
+    void theLockTellsWhetherAnInstanceHasHadADelivery(Patience patience) {
+        assertThat(lockIsNew("i-" + patience, patience)).isTrue();
+        assertThat(lockIsNew("i-" + patience, patience)).isFalse();
     }
 
-    private int withLocks(ToIntFunction<InstanceLockMapper> statement) {
+    private boolean lockIsNew(String instance, Patience patience) {
         return lab.node.engine.getManagementService().executeCommand(command -> {
-            int result = statement.applyAsInt(InboxSession.of(command).instanceLocks());
+            boolean result = InboxSession.of(command).instanceLocks().lock(instance, patience);
             command.getSession(DbSqlSession.class).getSqlSession().commit(true);
             return result;
         });

@@ -81,11 +81,8 @@ public final class Lab implements AutoCloseable {
 
     /** The same with so many relay threads. */
     public Node anotherNode(int threads) {
-        PubSubSettings settings = moreSettings.apply(Node.settings(server.endpoint()));
-        return Node.start(
-                database,
-                settings.setRelayThreads(threads).setSweepInterval(Duration.ofMillis(200)),
-                this::configureBeans);
+        PubSubSettings settings = Node.settings(server.endpoint()).setSweepInterval(Duration.ofMillis(200));
+        return Node.start(database, moreSettings.apply(settings).setRelayThreads(threads), this::configureBeans);
     }
 
     /** The engines have their beans each. */

@@ -1,15 +1,18 @@
 package io.github.flowablepubsub.subscriber;
 
 import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.server.SubscriptionOptions;
+import java.io.EOFException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
@@ -118,6 +121,36 @@ class FailureScopeTest {
         soon().until(() -> failures.get() >= 2);
 
         assertOthersAreDelivered(3);
+    }
+
+    @Test
+    void theSuccessorsOfAFailingMessageDoNotFillTheFlowControl() {
+        channel("afterCorrelation", "{'maxOutstandingMessages': 5}");
+        AtomicInteger failures = failHook("57014");
+        for (int i = 0; i < 6; i++) {
+            lab.start(name + "-bad" + i);
+            byte[] body = BillingLab.body("paid", name + "-bad" + i, "paid").getBytes(UTF_8);
+            lab.server.publish(name, body, Map.of(), "one customer");
+        }
+        soon().until(() -> failures.get() > 0 && lab.stats(name).outstanding() > 1);
+
+        assertOthersAreDelivered(3);
+    }
+
+    /** MySQL closes the connection for a statement that is too large, but more often the server has just failed over. */
+    @Test
+    void aConnectionThatBreaksOnceInAHookCostsNoNack() {
+        channel("afterStore");
+        AtomicInteger calls = new AtomicInteger();
+        hook = (messages, connection) -> {
+            if (calls.incrementAndGet() == 1) {
+                throw new SQLException("Communications link failure", "08S01", new EOFException());
+            }
+        };
+
+        assertOthersAreDelivered(1);
+
+        assertThat(lab.stats(name).nacks()).isZero();
     }
 
     /** As when JPA flushes the hook's entities at the commit. */

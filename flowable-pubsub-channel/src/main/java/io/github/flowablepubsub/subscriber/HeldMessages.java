@@ -1,0 +1,119 @@
+package io.github.flowablepubsub.subscriber;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.github.flowablepubsub.delivery.DirectDelivery.Waiter;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.support.Threads;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the messages of an {@code afterCorrelation} subscription while their instance is busy, and the later messages of
+ * their ordering keys. A nack would use up a delivery attempt, and a waiting thread would hold up other orders. Thread
+ * safe.
+ */
+final class HeldMessages {
+
+    private final ChannelId channel;
+    private final BiConsumer<OutstandingMessage, Waiter> delivery;
+    private final Executor retries;
+
+    /** The unanswered messages, by {@link OutstandingMessage#sequence}. */
+    private final Map<Object, Sequence> sequences = new HashMap<>();
+
+    /**
+     * Creates an empty hold.
+     *
+     * @param delivery acks or nacks a message, or else sees to it that the waiter is retried
+     */
+    HeldMessages(ChannelId channel, int threads, BiConsumer<OutstandingMessage, Waiter> delivery) {
+        this.channel = channel;
+        this.delivery = delivery;
+        this.retries = Threads.onDemand("pubsub-held-" + channel.key(), threads);
+    }
+
+    /** Delivers a message on the calling thread, unless an earlier one of its ordering key is held. */
+    void deliverOrHold(OutstandingMessage received) {
+        Sequence sequence;
+        boolean first;
+        synchronized (this) {
+            sequence = sequences.computeIfAbsent(received.sequence(), Sequence::new);
+            first = sequence.messages.isEmpty();
+            sequence.messages.add(received);
+        }
+        if (first) {
+            sequence.deliver();
+        }
+    }
+
+    /** Passes all held messages to the delivery once more, on the calling thread. */
+    void release() {
+        List<Sequence> all;
+        synchronized (this) {
+            all = List.copyOf(sequences.values());
+        }
+        all.forEach(Sequence::deliver);
+    }
+
+    /** Messages that are delivered one after the other. */
+    private final class Sequence implements Waiter {
+        private final Object key;
+        private final Deque<OutstandingMessage> messages = new ArrayDeque<>();
+        private final AtomicBoolean retryPending = new AtomicBoolean();
+
+        /** Runs a task on the calling thread, or leaves it to the thread that is running an earlier one. */
+        private final Executor oneAtATime = MoreExecutors.newSequentialExecutor(MoreExecutors.directExecutor());
+
+        Sequence(Object key) {
+            this.key = key;
+        }
+
+        @Override
+        public ChannelId channel() {
+            return channel;
+        }
+
+        @Override
+        public void retryAfter(Duration delay) {
+            if (retryPending.compareAndSet(false, true)) {
+                CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, retries)
+                        .execute(() -> {
+                            retryPending.set(false);
+                            deliver();
+                        });
+            }
+        }
+
+        void deliver() {
+            oneAtATime.execute(() -> {
+                for (OutstandingMessage next = firstUnanswered(); next != null; next = firstUnanswered()) {
+                    OutstandingMessage message = next;
+                    Threads.surviving(() -> delivery.accept(message, this)).run();
+                    if (!message.answered().get()) {
+                        return;
+                    }
+                }
+            });
+        }
+
+        private @Nullable OutstandingMessage firstUnanswered() {
+            synchronized (HeldMessages.this) {
+                messages.removeIf(message -> message.answered().get());
+                if (messages.isEmpty()) {
+                    sequences.remove(key, this);
+                }
+                return messages.peek();
+            }
+        }
+    }
+}

@@ -1,0 +1,304 @@
+package io.github.flowablepubsub.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * What happens to other messages while a step hangs in their instance. A step hangs if its message's text starts with
+ * "hang", until the test releases that text. The sweep is too rare to rescue a message.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("one-per-instance")
+@Tag("nothing-stops-the-rest")
+@Tag("once")
+@Tag("extended")
+class BusyInstanceTest {
+
+    private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
+
+    /** The text of the message, once for each step that has begun. */
+    private final List<String> steps = new CopyOnWriteArrayList<>();
+
+    /** The ids of the messages, once for each attempt that has begun or ended. */
+    private final Multiset<String> begun = ConcurrentHashMultiset.create();
+
+    private final Multiset<String> ended = ConcurrentHashMultiset.create();
+
+    private final Map<String, CountDownLatch> hanging = new ConcurrentHashMap<>();
+    private final AtomicInteger tests = new AtomicInteger();
+
+    /** The key of the running test's broadcasts. */
+    private String audience;
+
+    private Lab lab;
+
+    /** Called by the processes. */
+    public final class Step {
+        public void run(DelegateExecution execution) {
+            String text = (String) execution.getVariable("text");
+            steps.add(text);
+            if (text.startsWith("hang")) {
+                Uninterruptibles.awaitUninterruptibly(latch(text));
+            }
+        }
+    }
+
+    private final class Attempts implements Tracing {
+        @Override
+        public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
+            begun.add(messageId);
+            try {
+                return work.get();
+            } finally {
+                ended.add(messageId);
+            }
+        }
+    }
+
+    @BeforeAll
+    void start() {
+        lab = Lab.start(
+                TestDatabase.H2.create(), Map.of("step", new Step()), settings -> settings.setTracing(new Attempts())
+                        .setSweepInterval(Duration.ofMinutes(10)));
+        lab.node.deployEvents(Map.of("a.event", Models.event("a"), "all.event", Models.event("all")));
+        lab.channel("one", "{}", BY_TYPE)
+                .channel("two", "{}", BY_TYPE)
+                .channel("news", "{\"cardinality\": \"all\"}", BY_TYPE)
+                .channel("moreNews", "{\"cardinality\": \"all\"}", BY_TYPE)
+                .channel("direct", "{\"ack\": \"afterCorrelation\"}", BY_TYPE, SubscriptionOptions.ordered());
+        lab.server.createTopic("capped");
+        lab.server.createSubscription("capped-sub", "capped");
+        String cap = ", \"consumer\": {\"maxConcurrentDeliveries\": 1}";
+        lab.node.deployEvents(Map.of("capped.channel", Models.channel("capped", "capped-sub", "{}", BY_TYPE, cap)));
+
+        lab.node.deployProcess(Models.definitions(
+                "listener",
+                "<startEvent id=\"start\"/><parallelGateway id=\"fork\"/>" + Bpmn.catching("x", "a") + step("xStep")
+                        + Bpmn.catching("y", "all").replace("${auftragId}", "${audience}") + step("yStep")
+                        + Bpmn.path("start", "fork", "x", "xStep", "x") + Bpmn.path("fork", "y", "yStep", "y")));
+        lab.node.deployProcess(Models.chain(
+                "parcels",
+                "<subProcess id=\"parcel\"><multiInstanceLoopCharacteristics isSequential=\"false\">"
+                        + "<loopCardinality>21</loopCardinality></multiInstanceLoopCharacteristics>"
+                        + "<startEvent id=\"packed\"/>"
+                        + Bpmn.catching("wait", "a").replace("${auftragId}", "${auftragId}-${loopCounter}")
+                        + step("record") + Bpmn.path("packed", "wait", "record") + "</subProcess>"));
+    }
+
+    private static String step(String id) {
+        return "<serviceTask id=\"%s\" flowable:expression=\"${step.run(execution)}\"/>".formatted(id);
+    }
+
+    @BeforeEach
+    void forgetSteps() {
+        audience = "audience" + tests.incrementAndGet();
+        steps.clear();
+        hanging.clear();
+    }
+
+    @AfterEach
+    void finishAll() {
+        hanging.values().forEach(CountDownLatch::countDown);
+        Lab.eventually("the rest", () -> lab.database.rows("OPEN") == 0);
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private CountDownLatch latch(String text) {
+        return hanging.computeIfAbsent(text, any -> new CountDownLatch(1));
+    }
+
+    private void startListeners(String... orders) {
+        for (String order : orders) {
+            lab.startProcess("listener", Map.of("auftragId", order, "audience", audience));
+        }
+    }
+
+    private String publish(String channel, String key, String text) {
+        return lab.publish(channel, Bpmn.body("a", key, text));
+    }
+
+    private String publishInOrder(String key, String text) {
+        return lab.server.publish("direct", ByteString.copyFromUtf8(Bpmn.body("a", key, text)), Map.of(), key);
+    }
+
+    private String broadcast(String channel, String text) {
+        return lab.publish(channel, Bpmn.body("all", audience, text));
+    }
+
+    /** Returns the latch that ends the step. */
+    private CountDownLatch hang(String channel, String key) {
+        String text = "hang " + key;
+        publish(channel, key, text);
+        Lab.eventually("the hanging step", () -> steps.contains(text));
+        return latch(text);
+    }
+
+    private void awaitDone(String message) {
+        assertThat(lab.inbox.messageInState(message, "DONE").attempts()).isEqualTo(1);
+    }
+
+    /** Counts the deliveries that wait for their turn on a thread. */
+    private static long waitingThreads() {
+        return Thread.getAllStackTraces().values().stream()
+                .filter(stack -> List.of(stack).toString().contains("InstanceTurns.awaitChange"))
+                .count();
+    }
+
+    private static void awaitWaitingThreads(int count) {
+        Lab.eventually(count + " waiting deliveries", () -> waitingThreads() == count);
+    }
+
+    @Test
+    void withAfterCorrelationParcelsAreHeldWithoutANack_andOtherOrdersGoOn() {
+        lab.startOrder("parcels", "p");
+        startListeners("p-other");
+        CountDownLatch step = hang("direct", "p-0");
+        List<String> parcels = IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> publishInOrder("p-" + i, "parcel"))
+                .toList();
+        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+
+        awaitDone(publish("direct", "p-other", "quick"));
+        step.countDown();
+
+        parcels.forEach(this::awaitDone);
+        assertThat(lab.server.stats("direct-sub").nacks()).isZero();
+        assertThat(parcels.stream().mapToInt(begun::count).sum()).isLessThan(5 * parcels.size());
+    }
+
+    @Test
+    void aHeldMessageIsNotOvertakenByLaterOnesOfItsOrderingKey() {
+        startListeners("held", "free");
+        CountDownLatch step = hang("one", "held");
+        String first = publishInOrder("held", "first");
+        String second = lab.server.publish(
+                "direct", ByteString.copyFromUtf8(Bpmn.body("a", "free", "second")), Map.of(), "held");
+        Lab.eventually("the first try", () -> ended.contains(first));
+        awaitDone(publishInOrder("free", "another key"));
+
+        step.countDown();
+
+        awaitDone(second);
+        assertThat(steps).containsExactly("hang held", "another key", "first", "second");
+    }
+
+    @Test
+    void aBroadcastWaitsOnlyOnceForAHangingStep_thoughOrdersSubscribe() {
+        startListeners("bad", "good");
+        CountDownLatch step = hang("one", "bad");
+        String first = broadcast("news", "news");
+        Lab.eventually("the wait to time out", () -> ended.contains(first));
+
+        startListeners("new");
+        String second = broadcast("moreNews", "more news");
+        Lab.eventually("the second to step aside", () -> {
+            assertThat(waitingThreads()).isZero();
+            return ended.contains(second);
+        });
+        awaitDone(publish("one", "good", "quick"));
+        step.countDown();
+
+        awaitDone(first);
+        awaitDone(second);
+    }
+
+    @Test
+    void aBroadcastThatHasTimedOutOutlastsTheNextSlowStep() {
+        startListeners("early", "late");
+        CountDownLatch early = hang("one", "early");
+        String message = broadcast("news", "news");
+        Lab.eventually("the wait to time out", () -> ended.contains(message));
+        CountDownLatch late = hang("one", "late");
+        early.countDown();
+        awaitWaitingThreads(1);
+        int tries = ended.count(message);
+
+        // The step outlasts a first wait.
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6));
+
+        assertThat(ended.count(message)).as("tries that have ended").isEqualTo(tries);
+        late.countDown();
+        awaitDone(message);
+    }
+
+    @Test
+    void twoBroadcastsDoNotWaitForEachOtherOverANewSubscriber() {
+        startListeners("d1", "d2");
+        CountDownLatch step = hang("one", "d1");
+        String first = broadcast("news", "news");
+        awaitWaitingThreads(1);
+        startListeners("d3");
+        String second = broadcast("moreNews", "more news");
+        awaitWaitingThreads(2);
+
+        step.countDown();
+
+        awaitDone(first);
+        awaitDone(second);
+        assertThat(begun.count(second))
+                .as("tries of the one that is first in line")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aBusyChannelWithACapDoesNotKeepOtherChannelsFromAFreeInstance() {
+        startListeners("shared", "elsewhere");
+        CountDownLatch step = hang("one", "shared");
+        String first = publish("capped", "shared", "first");
+        Lab.eventually("the first to step aside", () -> ended.contains(first));
+        var unused = hang("capped", "elsewhere");
+        String second = publish("two", "shared", "second");
+        Lab.eventually("the second to step aside", () -> ended.contains(second));
+
+        step.countDown();
+
+        awaitDone(second);
+    }
+
+    /** The winner replaces the subscription that the loser has found by another of the same execution. */
+    @Test
+    void theLoserAtAWaitInALoopRunsItsStepsOnce() {
+        startListeners("l1", "l2");
+        String winner = broadcast("news", "hang news");
+        Lab.eventually("the hanging step", () -> steps.contains("hang news"));
+        String loser = broadcast("moreNews", "more news");
+        awaitWaitingThreads(1);
+
+        latch("hang news").countDown();
+
+        awaitDone(winner);
+        awaitDone(loser);
+        assertThat(steps).containsExactly("hang news", "hang news", "more news", "more news");
+    }
+}
