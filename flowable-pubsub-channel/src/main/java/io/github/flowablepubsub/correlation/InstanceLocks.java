@@ -118,9 +118,12 @@ public final class InstanceLocks implements AutoCloseable {
 
     private void lock(List<String> instances, Patience patience) {
         locked.addAll(instances);
+        long end = System.nanoTime() + patience.duration().toNanos();
         try {
             turns.take(this, instances, patience.duration());
-            instances.forEach(instance -> lockInDatabase(instance, patience));
+            for (String instance : instances) {
+                lockInDatabase(instance, end - System.nanoTime() > 0 ? patience : Patience.NONE);
+            }
         } catch (InstanceBusyException e) {
             if (patience != Patience.NONE) {
                 turns.waitedInVain(messageId, e.instance());

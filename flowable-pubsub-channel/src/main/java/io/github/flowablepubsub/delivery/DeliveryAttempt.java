@@ -196,6 +196,9 @@ final class DeliveryAttempt {
 
     /** Blames the application for the failures from here on. */
     void callApplication() {
+        if (phase != Phase.DELIVERING && claimed != null) {
+            claimed.running().restartTimeout();
+        }
         phase = Phase.DELIVERING;
     }
 

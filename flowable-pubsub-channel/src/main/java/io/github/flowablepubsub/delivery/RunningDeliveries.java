@@ -87,7 +87,7 @@ public final class RunningDeliveries {
             if (!running.stuck && running.exceeds(stuckAfter)) {
                 running.reportStuck();
             }
-            if (!timeout.isZero() && running.exceeds(timeout)) {
+            if (!timeout.isZero() && System.nanoTime() - running.timeoutFrom > timeout.toNanos()) {
                 running.interrupt();
             }
         }
@@ -146,6 +146,7 @@ public final class RunningDeliveries {
         private final long start = System.nanoTime();
         private final Thread thread = Thread.currentThread();
         private final EntityCache entities = Context.getCommandContext().getSession(EntityCache.class);
+        private volatile long timeoutFrom = start;
         private volatile boolean stuck;
         private volatile @Nullable String activity;
         private boolean inProcess;
@@ -176,6 +177,11 @@ public final class RunningDeliveries {
             } finally {
                 leaveProcess();
             }
+        }
+
+        /** Gives the steps the whole timeout, however long the delivery has waited for their instances. */
+        void restartTimeout() {
+            timeoutFrom = System.nanoTime();
         }
 
         /** The time went into the wait for another delivery, and no step has run. */

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * What happens to other messages while a step hangs in their instance. A step hangs if its message's text starts with
- * "hang", until the test releases that text. The sweep is too rare to rescue a message.
+ * "hang", until the test releases that text, and sleeps if the text is a duration. The sweep is too rare to rescue a
+ * message.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("one-per-instance")
@@ -66,6 +67,8 @@ class BusyInstanceTest {
             steps.add(text);
             if (text.startsWith("hang")) {
                 Uninterruptibles.awaitUninterruptibly(latch(text));
+            } else if (text.startsWith("PT")) {
+                Uninterruptibles.sleepUninterruptibly(Duration.parse(text));
             }
         }
     }
@@ -84,9 +87,14 @@ class BusyInstanceTest {
 
     @BeforeAll
     void start() {
+        startLab(Duration.ZERO);
+    }
+
+    private void startLab(Duration deliveryTimeout) {
         lab = Lab.start(
                 TestDatabase.H2.create(), Map.of("step", new Step()), settings -> settings.setTracing(new Attempts())
-                        .setSweepInterval(Duration.ofMinutes(10)));
+                        .setSweepInterval(Duration.ofMinutes(10))
+                        .setDeliveryTimeout(deliveryTimeout));
         lab.node.deployEvents(Map.of("a.event", Models.event("a"), "all.event", Models.event("all")));
         lab.channel("one", "{}", BY_TYPE)
                 .channel("two", "{}", BY_TYPE)
@@ -284,6 +292,23 @@ class BusyInstanceTest {
         step.countDown();
 
         awaitDone(second);
+    }
+
+    /** The wait and the two steps together exceed the timeout. */
+    @Test
+    void theWaitOfABroadcastDoesNotCountTowardsTheDeliveryTimeout() {
+        Lab withoutTimeout = lab;
+        try {
+            startLab(Duration.ofSeconds(6));
+            startListeners("t1", "t2");
+            publish("one", "t1", "PT4S");
+            Lab.eventually("the slow step", () -> steps.contains("PT4S"));
+
+            awaitDone(broadcast("news", "PT1.5S"));
+        } finally {
+            lab.close();
+            lab = withoutTimeout;
+        }
     }
 
     /** The winner replaces the subscription that the loser has found by another of the same execution. */
