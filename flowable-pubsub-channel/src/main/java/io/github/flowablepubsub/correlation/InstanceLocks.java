@@ -5,10 +5,14 @@ import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper;
 import io.github.flowablepubsub.store.InstanceLockMapper.Patience;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
@@ -51,7 +55,7 @@ public final class InstanceLocks implements AutoCloseable {
     void beginSearch(Incoming message) {
         messageId = String.valueOf(message.messageId());
         Set<CachedEntity> cached = new HashSet<>();
-        cachedEntities().forEach(cached::addAll);
+        cachedEntities().forEach(ofClass -> cached.addAll(ofClass.values()));
         cachedBefore = cached;
     }
 
@@ -79,17 +83,17 @@ public final class InstanceLocks implements AutoCloseable {
      * @throws InstanceBusyException if another delivery runs in one of them
      */
     boolean cover(List<EventSubscription> chosen) {
-        List<EventSubscription> uncovered = chosen.stream()
-                .filter(receiver -> Receivers.instance(receiver) != null && covered.add(Receivers.instance(receiver)))
-                .toList();
-        List<String> roots = uncovered.stream()
-                .map(new Callers(receivers)::topmost)
-                .filter(root -> !locked.contains(root))
-                .distinct()
-                .sorted()
-                .toList();
+        Callers callers = new Callers(receivers);
+        SortedSet<String> roots = new TreeSet<>();
+        for (EventSubscription receiver : chosen) {
+            String instance = Receivers.instance(receiver);
+            if (instance != null && covered.add(instance)) {
+                roots.add(callers.topmost(receiver));
+            }
+        }
+        roots.removeAll(locked);
         if (!roots.isEmpty()) {
-            lock(roots);
+            lock(List.copyOf(roots));
         }
         boolean outdated = searchOutdated;
         searchOutdated = false;
@@ -97,12 +101,15 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     private void lock(List<String> instances) {
-        List<String> slow = instances.stream().filter(turns::isSlow).toList();
-        Patience patience = slow.isEmpty() ? patienceFor(instances) : Patience.NONE;
+        List<String> slow = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (String instance : instances) {
+            (turns.isSlow(instance) ? slow : others).add(instance);
+        }
         lock(slow, Patience.NONE); // first, so that the others stay free while its step hangs
-        lock(instances.stream().filter(instance -> !locked.contains(instance)).toList(), patience);
+        lock(others, patienceFor(others));
         if (searchOutdated) {
-            cachedEntities().forEach(entities -> entities.removeIf(cached -> !cachedBefore.contains(cached)));
+            cachedEntities().forEach(ofClass -> ofClass.values().retainAll(cachedBefore));
         }
     }
 
@@ -133,9 +140,9 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     private void lockInDatabase(String instance, Patience patience) {
-        InstanceLockMapper rows = InboxSession.of(Context.getCommandContext()).instanceLocks();
+        InboxSession session = InboxSession.of(Context.getCommandContext());
         try {
-            searchOutdated |= !rows.lock(instance, patience);
+            searchOutdated |= !session.lockInstance(instance, patience);
         } catch (RuntimeException e) {
             lockedOnOtherNode = InstanceLockMapper.isLockedElsewhere(e);
             throw lockedOnOtherNode ? new InstanceBusyException(instance, true) : e;
@@ -143,10 +150,8 @@ public final class InstanceLocks implements AutoCloseable {
         turns.locked(instance);
     }
 
-    private static List<Collection<CachedEntity>> cachedEntities() {
-        return CommandContextUtil.getEntityCache().getAllCachedEntities().values().stream()
-                .map(ofClass -> ofClass.values())
-                .toList();
+    private static Collection<Map<String, CachedEntity>> cachedEntities() {
+        return CommandContextUtil.getEntityCache().getAllCachedEntities().values();
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.Internal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -92,10 +93,14 @@ public final class InstanceTurns {
     }
 
     void leave(InstanceLocks delivery, Collection<String> instances, boolean onOtherNode) {
-        List<String> free;
+        List<String> free = new ArrayList<>();
         synchronized (this) {
-            instances.forEach(instance -> queues.remove(instance, delivery));
-            free = instances.stream().filter(instance -> !isTaken(instance)).toList();
+            for (String instance : instances) {
+                queues.remove(instance, delivery);
+                if (!isTaken(instance)) {
+                    free.add(instance);
+                }
+            }
             notifyAll();
         }
         listeners.forEach(listener -> free.forEach(instance -> listener.left(instance, onOtherNode)));

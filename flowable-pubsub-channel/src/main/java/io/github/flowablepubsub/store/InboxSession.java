@@ -62,10 +62,6 @@ public final class InboxSession {
         return session.getCustomMapper(InstanceMapper.class);
     }
 
-    public InstanceLockMapper instanceLocks() {
-        return session.getCustomMapper(InstanceLockMapper.class);
-    }
-
     public ProgressMapper progress() {
         return session.getCustomMapper(ProgressMapper.class);
     }
@@ -111,6 +107,23 @@ public final class InboxSession {
         }
         List<?> rows = results.get(1);
         return new Claim(true, rows.isEmpty() ? null : (InboxRow) rows.get(0));
+    }
+
+    /**
+     * Locks a process or case instance until the transaction ends, or fails if it stays locked elsewhere.
+     *
+     * @return whether the lock row is new, so that no delivery can have committed in the instance just before
+     */
+    public boolean lockInstance(String instance, InstanceLockMapper.Patience patience) {
+        // Not a default method of the mapper: MyBatis would build a method handle for each call.
+        InstanceLockMapper locks = session.getCustomMapper(InstanceLockMapper.class);
+        int newRows =
+                switch (patience) {
+                    case NONE -> locks.tryLock(instance);
+                    case SHORT -> locks.lockAfterShortWait(instance);
+                    case LONG -> locks.lockAfterLongWait(instance);
+                };
+        return newRows == 1;
     }
 
     /**

@@ -37,21 +37,6 @@ public interface InstanceLockMapper {
         }
     }
 
-    /**
-     * Locks an instance, or fails if it stays locked elsewhere.
-     *
-     * @return whether the lock row is new, so that no delivery can have committed in the instance just before
-     */
-    default boolean lock(String instance, Patience patience) {
-        int newRows =
-                switch (patience) {
-                    case NONE -> tryLock(instance);
-                    case SHORT -> lockAfterShortWait(instance);
-                    case LONG -> lockAfterLongWait(instance);
-                };
-        return newRows == 1;
-    }
-
     /** Fails as soon as the database allows. Each patience has a statement, because MyBatis fixes its timeout. */
     int tryLock(@Param("instance") String instance);
 

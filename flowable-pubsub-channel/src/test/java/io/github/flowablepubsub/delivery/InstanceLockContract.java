@@ -221,7 +221,7 @@ abstract class InstanceLockContract {
 
     private boolean lockIsNew(String instance, Patience patience) {
         return lab.node.engine.getManagementService().executeCommand(command -> {
-            boolean result = InboxSession.of(command).instanceLocks().lock(instance, patience);
+            boolean result = InboxSession.of(command).lockInstance(instance, patience);
             command.getSession(DbSqlSession.class).getSqlSession().commit(true);
             return result;
         });
