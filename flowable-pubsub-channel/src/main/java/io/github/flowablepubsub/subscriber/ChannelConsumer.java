@@ -353,6 +353,7 @@ final class ChannelConsumer {
         }
         session = null;
         condition.become(State.RESTARTING, Instant.now(), why);
+        intake.releaseAbandoned();
     }
 
     private synchronized void restartAndNackAll() {

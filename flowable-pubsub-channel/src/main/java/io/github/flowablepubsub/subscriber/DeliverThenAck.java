@@ -49,6 +49,11 @@ final class DeliverThenAck extends MessageIntake {
         held.deliverOrHold(received);
     }
 
+    @Override
+    void releaseAbandoned() {
+        held.releaseAbandoned();
+    }
+
     /** Acks or nacks a message, or has the waiter retried when the message's instance is free. */
     private void deliver(OutstandingMessage received, Waiter waiter) {
         Busy busyInstance = null;

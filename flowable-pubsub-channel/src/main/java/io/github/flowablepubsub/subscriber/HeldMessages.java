@@ -65,6 +65,18 @@ final class HeldMessages {
         all.forEach(Sequence::deliver);
     }
 
+    /**
+     * Passes the messages of abandoned sessions to the delivery once more, on other threads. Pub/Sub redelivers them, so
+     * they would otherwise count twice towards the flow control.
+     */
+    synchronized void releaseAbandoned() {
+        for (Sequence sequence : sequences.values()) {
+            if (sequence.messages.stream().anyMatch(message -> message.session().isAbandoned())) {
+                sequence.retryAfter(Duration.ZERO);
+            }
+        }
+    }
+
     /** Messages that are delivered one after the other. */
     private final class Sequence implements Waiter {
         private final Object key;

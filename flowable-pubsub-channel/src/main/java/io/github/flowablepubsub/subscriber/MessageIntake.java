@@ -71,6 +71,9 @@ abstract class MessageIntake {
         restartSubscriber.run();
     }
 
+    /** Has the messages of abandoned sessions nacked, if it would otherwise keep them without a limit. Never blocks. */
+    void releaseAbandoned() {}
+
     /** Stops the intake. Outstanding messages are finished within the timeout, or nacked. */
     abstract void stop(long timeoutMillis);
 

@@ -8,10 +8,13 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
+import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("one-per-instance")
 @Tag("nothing-stops-the-rest")
 @Tag("once")
+@Tag("spring-boot")
 @Tag("extended")
 class BusyInstanceTest {
 
@@ -59,6 +63,7 @@ class BusyInstanceTest {
     private String audience;
 
     private Lab lab;
+    private FragileSource fragile;
 
     /** Called by the processes. */
     public final class Step {
@@ -87,24 +92,29 @@ class BusyInstanceTest {
 
     @BeforeAll
     void start() {
-        startLab(Duration.ZERO);
+        fragile = startLab(Duration.ZERO);
     }
 
-    private void startLab(Duration deliveryTimeout) {
+    /** Returns the means to make the lab's database fail. */
+    private FragileSource startLab(Duration deliveryTimeout) {
+        Database database = TestDatabase.H2.create();
+        FragileSource source = new FragileSource(database.pool());
         lab = Lab.start(
-                TestDatabase.H2.create(), Map.of("step", new Step()), settings -> settings.setTracing(new Attempts())
+                database,
+                Map.of("step", new Step()),
+                settings -> settings.setTracing(new Attempts())
                         .setSweepInterval(Duration.ofMinutes(10))
-                        .setDeliveryTimeout(deliveryTimeout));
+                        .setDatabasePatience(Duration.ofSeconds(2))
+                        .setDeliveryTimeout(deliveryTimeout),
+                engine -> engine.setDataSource(source.source()));
         lab.node.deployEvents(Map.of("a.event", Models.event("a"), "all.event", Models.event("all")));
         lab.channel("one", "{}", BY_TYPE)
                 .channel("two", "{}", BY_TYPE)
                 .channel("news", "{\"cardinality\": \"all\"}", BY_TYPE)
                 .channel("moreNews", "{\"cardinality\": \"all\"}", BY_TYPE)
                 .channel("direct", "{\"ack\": \"afterCorrelation\"}", BY_TYPE, SubscriptionOptions.ordered());
-        lab.server.createTopic("capped");
-        lab.server.createSubscription("capped-sub", "capped");
-        String cap = ", \"consumer\": {\"maxConcurrentDeliveries\": 1}";
-        lab.node.deployEvents(Map.of("capped.channel", Models.channel("capped", "capped-sub", "{}", BY_TYPE, cap)));
+        channelWithConsumer("capped", "{}", "{\"maxConcurrentDeliveries\": 1}");
+        channelWithConsumer("narrow", "{\"ack\": \"afterCorrelation\"}", "{\"maxOutstandingMessages\": 25}");
 
         lab.node.deployProcess(Models.definitions(
                 "listener",
@@ -118,6 +128,14 @@ class BusyInstanceTest {
                         + "<startEvent id=\"packed\"/>"
                         + Bpmn.catching("wait", "a").replace("${auftragId}", "${auftragId}-${loopCounter}")
                         + step("record") + Bpmn.path("packed", "wait", "record") + "</subProcess>"));
+        return source;
+    }
+
+    private void channelWithConsumer(String key, String policy, String consumer) {
+        lab.server.createTopic(key);
+        lab.server.createSubscription(key + "-sub", key);
+        lab.node.deployEvents(Map.of(
+                key + ".channel", Models.channel(key, key + "-sub", policy, BY_TYPE, ", \"consumer\": " + consumer)));
     }
 
     private static String step(String id) {
@@ -203,6 +221,32 @@ class BusyInstanceTest {
         parcels.forEach(this::awaitDone);
         assertThat(lab.server.stats("direct-sub").nacks()).isZero();
         assertThat(parcels.stream().mapToInt(begun::count).sum()).isLessThan(5 * parcels.size());
+    }
+
+    /** The flow control has room for the parcels, but not for their redeliveries beside them. */
+    @Test
+    void aRestartedSubscriberHoldsEachParcelOnce_soOtherOrdersGoOn() {
+        lab.startOrder("parcels", "r");
+        startListeners("r-other");
+        CountDownLatch step = hang("one", "r-0");
+        List<String> parcels = IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> publish("narrow", "r-" + i, "parcel"))
+                .toList();
+        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+
+        fragile.refuse(sql -> sql.contains("flw_pubsub_"), new SQLException("gone", "08006"));
+        String duringOutage = publish("narrow", "r-other", "during the outage");
+        Lab.eventually(
+                "the subscriber to give up",
+                () -> lab.server.stats("narrow-sub").nacks() > 0);
+        lab.server.expireLeases("narrow-sub");
+        fragile.heal();
+
+        awaitDone(duringOutage);
+        awaitDone(publish("narrow", "r-other", "quick"));
+        step.countDown();
+        parcels.forEach(this::awaitDone);
+        assertThat(steps).filteredOn("parcel"::equals).hasSameSizeAs(parcels);
     }
 
     @Test
@@ -299,7 +343,7 @@ class BusyInstanceTest {
     void theWaitOfABroadcastDoesNotCountTowardsTheDeliveryTimeout() {
         Lab withoutTimeout = lab;
         try {
-            startLab(Duration.ofSeconds(6));
+            var unused = startLab(Duration.ofSeconds(6));
             startListeners("t1", "t2");
             publish("one", "t1", "PT4S");
             Lab.eventually("the slow step", () -> steps.contains("PT4S"));
