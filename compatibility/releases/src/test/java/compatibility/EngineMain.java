@@ -43,6 +43,7 @@ final class EngineMain {
                         .deploy();
             case "order" -> startOrder(command[1], Map.of("order", command[1], "shipped", ""));
             case "failing-order" -> startOrder(command[1], Map.of("order", command[1]));
+            case "two-parcels" -> startTwoParcels();
             case "fix" -> engine.getRuntimeService().setVariable(instance(command[1]), "shipped", "");
             case "cancel" -> engine.getRuntimeService().deleteProcessInstance(instance(command[1]), "ordered twice");
             case "stop" -> engine.close();
@@ -73,6 +74,14 @@ final class EngineMain {
 
     private void startOrder(String order, Map<String, Object> variables) {
         engine.getRuntimeService().startProcessInstanceByKey("order", order, variables);
+    }
+
+    private void startTwoParcels() {
+        engine.getRepositoryService()
+                .createDeployment()
+                .addClasspathResource("two-parcels.bpmn20.xml")
+                .deploy();
+        engine.getRuntimeService().startProcessInstanceByKey("twoParcels");
     }
 
     private String instance(String order) {

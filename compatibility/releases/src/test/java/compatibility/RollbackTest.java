@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -55,6 +59,31 @@ class RollbackTest extends Deployments {
         finish(Release.LATEST);
     }
 
+    /** The old node takes no instance lock, so both deliveries run at once. */
+    @Test
+    void anOldAndANewNodeThatEndTheLastTwoBranchesLetTheProcessGoOn() throws IOException, SQLException {
+        install(Release.CURRENT, "PostgreSQL").run("two-parcels");
+
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            // Holds each delivery after it has found the other branch active, when it writes its history.
+            connection.setAutoCommit(false);
+            statement.execute("lock table ACT_HI_ACTINST in exclusive mode");
+            String held = "pg_locks where relation = 'act_hi_actinst'::regclass and mode = 'RowExclusiveLock'";
+            shipments.publish("parcel1");
+            await().until(() -> count(held) == 1);
+            start(Release.LATEST);
+            shipments.publish("parcel2");
+            await().until(() -> count(held) == 2);
+            connection.rollback();
+        }
+
+        await().until(() -> count("FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'") == 2);
+        assertThat(count("ACT_RU_TASK where TASK_DEF_KEY_ = 'invoice'")).isEqualTo(1);
+        stop(Release.LATEST);
+        stop(Release.CURRENT);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
     void theDocumentedRollbackRestoresSchema3_andTheNextUpgradeWorks(String database) throws IOException {
@@ -94,6 +123,10 @@ class RollbackTest extends Deployments {
         start(Release.CURRENT);
         assertThat(shipments.rows()).isEmpty();
         stop(Release.CURRENT);
+    }
+
+    private int count(String rows) {
+        return shipments.jdbc.queryForObject("select count(*) from " + rows, Integer.class);
     }
 
     private List<String> columnNames() {

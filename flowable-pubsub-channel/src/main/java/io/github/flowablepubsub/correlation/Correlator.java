@@ -387,6 +387,7 @@ public class Correlator {
         }
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
+            EndedBranches.updateTheirScopes();
             return notifyAppConsumers(route.event);
         });
         return new Triggered(TriggeredReceivers.of(to));

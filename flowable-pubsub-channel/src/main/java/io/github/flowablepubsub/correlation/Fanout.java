@@ -93,6 +93,7 @@ final class Fanout {
                 triggered.addAll(TriggeredReceivers.of(delivery.to()));
             }
         }
+        EndedBranches.updateTheirScopes();
         return moved;
     }
 
