@@ -107,7 +107,7 @@ public final class InstanceLocks implements AutoCloseable {
             (turns.isSlow(instance) ? slow : others).add(instance);
         }
         lock(slow, Patience.NONE); // first, so that the others stay free while its step hangs
-        lock(others, patienceFor(others));
+        lock(others, patienceFor(others)); // none if a slow one is locked now
         if (searchOutdated) {
             cachedEntities().forEach(ofClass -> ofClass.values().retainAll(cachedBefore));
         }
