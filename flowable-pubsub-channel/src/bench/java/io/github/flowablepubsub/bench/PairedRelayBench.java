@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/** The relays of two releases in alternating rounds. A machine's speed drifts by more than they differ, so each has a JVM that stays up. */
+/**
+ * Compares the CPU time of two builds' relays, each with its own JVM and database. They deliver at the same time, because
+ * a shared machine's speed changes within seconds by more than they differ.
+ */
 final class PairedRelayBench {
-    private static final String RESULT = "round ";
+    private static final String ANSWER = "answer ";
     private static final Gson JSON = new Gson();
     private static final int THREADS = 4;
     private static final int INSTANCES = Settings.number("instances", 1000);
@@ -22,65 +25,57 @@ final class PairedRelayBench {
         List<Process> sides = List.of(
                 baseline.redirectErrorStream(true).start(),
                 current.redirectErrorStream(true).start());
-        List<List<Round>> results = List.of(new ArrayList<>(), new ArrayList<>());
+        List<Usage> before = new ArrayList<>();
+        List<Usage> now = new ArrayList<>();
         for (int round = -RelayBench.WARM_UP / INSTANCES; round < Settings.number("rounds", 20); round++) {
-            for (int turn = 0; turn < 2; turn++) {
-                int side = Math.floorMod(round + turn, 2);
-                Round result = round(sides.get(side));
-                if (round >= 0) {
-                    results.get(side).add(result);
-                }
+            var unused = nextStep(sides); // both are prepared before either delivers
+            List<String> usages = nextStep(sides);
+            if (round >= 0) {
+                before.add(JSON.fromJson(usages.get(0), Usage.class));
+                now.add(JSON.fromJson(usages.get(1), Usage.class));
             }
         }
-        Report report = new Report(
-                "relay, " + THREADS + " threads",
-                "side",
-                "instances/s",
-                "ratio",
-                "rounds",
-                Usage.HEADING,
-                "ratio of CPU",
-                "rounds");
-        List<Round> base = results.get(0);
-        for (int side = 0; side < 2; side++) {
-            List<Round> rounds = results.get(side);
-            double median = Stats.median(rates(rounds));
-            List<Double> cpu = IntStream.range(0, rounds.size())
-                    .mapToObj(i -> rounds.get(i).usage().cpuMillis()
-                            / base.get(i).usage().cpuMillis())
-                    .toList();
-            report.row(
-                    side == 0 ? "baseline" : "this build",
-                    Stats.text("%.0f", median),
-                    Stats.text("%.2f", median / Stats.median(rates(base))),
-                    Stats.rounds(rates(rounds), "%.0f"),
-                    Usage.sum(rounds.stream().map(Round::usage).toList()).perMessage(),
-                    Stats.text("%.2f", Stats.median(cpu)),
-                    side == 0 ? "" : Stats.rounds(cpu, "%.2f"));
-            sides.get(side).getOutputStream().close();
-            sides.get(side).waitFor();
+        for (Process side : sides) {
+            side.getOutputStream().close();
+            side.waitFor();
         }
-        report.note("The ratio of CPU, of JVM and database together, is the median of the rounds' ratios.");
-        System.out.println(report.text());
+        System.out.println(report(before, now).text());
     }
 
-    private static List<Double> rates(List<Round> rounds) {
-        return rounds.stream().map(round -> INSTANCES / round.seconds()).toList();
+    private static Report report(List<Usage> before, List<Usage> now) {
+        List<Double> ratios = IntStream.range(0, now.size())
+                .mapToObj(i -> now.get(i).cpuMillis() / before.get(i).cpuMillis())
+                .toList();
+        Report report = new Report("relay, " + THREADS + " threads", "side", Usage.HEADING, "ratio of CPU", "rounds");
+        report.row("baseline", Usage.sum(before).perMessage(), "", "");
+        report.row(
+                "this build",
+                Usage.sum(now).perMessage(),
+                Stats.text("%.3f", Stats.median(ratios)),
+                Stats.rounds(ratios, "%.2f"));
+        return report.note("The ratio of CPU, of JVM and database together, is the median of the rounds' ratios.");
     }
 
-    private static Round round(Process side) throws IOException {
-        side.getOutputStream().write('\n');
-        side.getOutputStream().flush();
+    /** Lets both sides take their next step at once, and returns their answers. */
+    private static List<String> nextStep(List<Process> sides) throws IOException {
+        for (Process side : sides) {
+            side.getOutputStream().write('\n');
+            side.getOutputStream().flush();
+        }
+        return List.of(answer(sides.get(0)), answer(sides.get(1)));
+    }
+
+    private static String answer(Process side) throws IOException {
         for (String line; (line = side.inputReader().readLine()) != null; ) {
-            if (line.startsWith(RESULT)) {
-                return JSON.fromJson(line.substring(RESULT.length()), Round.class);
+            if (line.startsWith(ANSWER)) {
+                return line.substring(ANSWER.length());
             }
             System.out.println(line);
         }
         throw new IllegalStateException("One side has ended");
     }
 
-    /** One side: a round for each byte of its standard input. */
+    /** Runs one side. A byte of its standard input has it prepare a round, and the next has it deliver. */
     public static void main(String[] args) throws Exception {
         AtomicReference<Countdown> countdown = new AtomicReference<>();
         PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
@@ -95,8 +90,12 @@ final class PairedRelayBench {
                     List<String> orders = IntStream.range(0, INSTANCES)
                             .mapToObj(i -> prefix + i)
                             .toList();
-                    System.out.println(
-                            RESULT + JSON.toJson(RelayBench.ours(db, node, orders, countdown, new Counting())));
+                    countdown.set(RelayBench.prepare(db, node, orders));
+                    System.out.println(ANSWER + "prepared");
+                    if (System.in.read() >= 0) {
+                        Round delivered = RelayBench.deliver(db, node, countdown.get());
+                        System.out.println(ANSWER + JSON.toJson(delivered.usage()));
+                    }
                 }
             }
         }

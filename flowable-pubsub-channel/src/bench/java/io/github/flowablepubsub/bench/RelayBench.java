@@ -109,14 +109,23 @@ final class RelayBench {
                 verdict);
     }
 
-    static Round ours(Db db, Node node, List<String> orders, AtomicReference<Countdown> current, Counting counting)
+    private static Round ours(
+            Db db, Node node, List<String> orders, AtomicReference<Countdown> current, Counting counting)
             throws Exception {
+        current.set(prepare(db, node, orders));
+        counting.reset();
+        return deliver(db, node, current.get());
+    }
+
+    /** Starts an instance and stores a message for each order. Returns the countdown of their deliveries. */
+    static Countdown prepare(Db db, Node node, List<String> orders) throws Exception {
         orders.parallelStream().forEach(node::startOrder);
         Messages.store(node.store(), orders);
-        Countdown countdown = new Countdown(orders.size());
-        current.set(countdown);
-        counting.reset();
         quiet(db);
+        return new Countdown(orders.size());
+    }
+
+    static Round deliver(Db db, Node node, Countdown countdown) throws InterruptedException {
         node.plugin.runtime().start();
         Usage usage = countdown.await(db);
         node.plugin.runtime().stop();
