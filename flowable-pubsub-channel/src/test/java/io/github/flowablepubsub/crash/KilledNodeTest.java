@@ -82,7 +82,7 @@ class KilledNodeTest {
             assertThat(setting.database.rows("OPEN")).isEqualTo(1);
             assertThat(setting.server.unacked(Models.SUBSCRIPTION)).isEqualTo(1);
 
-            setting.server.expireLeases(Models.SUBSCRIPTION);
+            expireLeasesOfKilledNode(setting);
             setting.node("store", CrashNode.Role.STORE);
             setting.server.awaitEmpty(Models.SUBSCRIPTION, Duration.ofSeconds(60));
             await().untilAsserted(() -> assertThat(setting.database.strings("select DUPLICATES_ from FLW_PUBSUB_INBOX"))
@@ -108,7 +108,7 @@ class KilledNodeTest {
             child.kill();
             assertThat(setting.database.rows("OPEN")).isZero();
 
-            setting.server.expireLeases(Models.SUBSCRIPTION);
+            expireLeasesOfKilledNode(setting);
             setting.node("survivor", CrashNode.Role.FULL);
             setting.awaitRows("DONE", 1);
             setting.server.awaitEmpty(Models.SUBSCRIPTION, Duration.ofSeconds(60));
@@ -116,6 +116,12 @@ class KilledNodeTest {
                     .containsExactly("0");
             assertThat(setting.effects("A")).containsExactly("0");
         }
+    }
+
+    /** Until the server has noticed the dead stream, it would redeliver to that one. */
+    private static void expireLeasesOfKilledNode(Setting setting) {
+        await().until(() -> setting.server.stats(Models.SUBSCRIPTION).openStreams() == 0);
+        setting.server.expireLeases(Models.SUBSCRIPTION);
     }
 
     /** A process that takes all memory kills its node. Each attempt must count, or the message kills one node after the other. */
