@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.flowable.engine.delegate.DelegateExecution;
@@ -190,6 +191,13 @@ class BusyInstanceTest {
         return latch(text);
     }
 
+    /** Publishes parcels 1 to 20 of a busy order, and returns their message ids once each has been tried. */
+    private List<String> holdParcels(IntFunction<String> publish) {
+        List<String> parcels = IntStream.rangeClosed(1, 20).mapToObj(publish).toList();
+        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+        return parcels;
+    }
+
     private void awaitDone(String message) {
         assertThat(lab.inbox.messageInState(message, "DONE").attempts()).isEqualTo(1);
     }
@@ -210,10 +218,7 @@ class BusyInstanceTest {
         lab.startOrder("parcels", "p");
         startListeners("p-other");
         CountDownLatch step = hang("direct", "p-0");
-        List<String> parcels = IntStream.rangeClosed(1, 20)
-                .mapToObj(i -> publishInOrder("p-" + i, "parcel"))
-                .toList();
-        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+        List<String> parcels = holdParcels(i -> publishInOrder("p-" + i, "parcel"));
 
         awaitDone(publish("direct", "p-other", "quick"));
         step.countDown();
@@ -229,10 +234,7 @@ class BusyInstanceTest {
         lab.startOrder("parcels", "r");
         startListeners("r-other");
         CountDownLatch step = hang("one", "r-0");
-        List<String> parcels = IntStream.rangeClosed(1, 20)
-                .mapToObj(i -> publish("narrow", "r-" + i, "parcel"))
-                .toList();
-        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+        List<String> parcels = holdParcels(i -> publish("narrow", "r-" + i, "parcel"));
 
         fragile.refuse(sql -> sql.contains("flw_pubsub_"), new SQLException("gone", "08006"));
         String duringOutage = publish("narrow", "r-other", "during the outage");
