@@ -68,7 +68,7 @@ abstract class Deployments {
         // Flowable creates its own tables.
         start(Release.CURRENT);
         stop(Release.CURRENT);
-        Release.CURRENT.documentedSql("upgrading.md", "remove").forEach(shipments.jdbc::execute);
+        Release.CURRENT.documentedSql("docs/upgrading.md", "remove").forEach(shipments.jdbc::execute);
         StoredRows.restore(release, database, shipments.jdbc);
         assertThat(release.name()).startsWith("SCHEMA_" + property("version"));
         shipments.redeliverEveryState("old-");

@@ -23,7 +23,9 @@ enum Release {
     SCHEMA_3("6570609"),
     SCHEMA_4("9ca2565"),
     SCHEMA_4_REVISION_2("6fab99f"),
-    LATEST("4da51369"),
+    SCHEMA_4_REVISION_2_SECOND("80f3e2eb"),
+    LAST_WITHOUT_INSTANCE_LOCK("4da51369"),
+    LATEST("00ee4470"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
@@ -74,10 +76,10 @@ enum Release {
         return new File("target", main.getSimpleName() + "-" + commit + ".log");
     }
 
-    /** The statements of each SQL block of a page under {@code docs} whose marker matches. */
+    /** The statements of each SQL block of a page whose marker matches. */
     List<String> documentedSql(String page, String markerPattern) throws IOException {
         List<String> statements = Pattern.compile("(?s)<!-- sql: (?:" + markerPattern + ") -->\n```sql\n(.*?);?\n```")
-                .matcher(read("docs/" + page))
+                .matcher(read(page))
                 .results()
                 .flatMap(block -> Stream.of(block.group(1).split(";\n")))
                 .toList();

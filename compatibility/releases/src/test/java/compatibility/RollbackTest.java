@@ -72,7 +72,7 @@ class RollbackTest extends Deployments {
             String held = "pg_locks where relation = 'act_hi_actinst'::regclass and mode = 'RowExclusiveLock'";
             shipments.publish("parcel1");
             await().until(() -> count(held) == 1);
-            start(Release.LATEST);
+            start(Release.LAST_WITHOUT_INSTANCE_LOCK);
             shipments.publish("parcel2");
             await().until(() -> count(held) == 2);
             connection.rollback();
@@ -80,7 +80,7 @@ class RollbackTest extends Deployments {
 
         await().until(() -> count("FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'") == 2);
         assertThat(count("ACT_RU_TASK where TASK_DEF_KEY_ = 'invoice'")).isEqualTo(1);
-        stop(Release.LATEST);
+        stop(Release.LAST_WITHOUT_INSTANCE_LOCK);
         stop(Release.CURRENT);
     }
 
@@ -92,7 +92,9 @@ class RollbackTest extends Deployments {
         shipments.storeEveryState(start(Release.CURRENT), "new-");
         stop(Release.CURRENT);
 
-        Release.CURRENT.documentedSql("upgrading-earlier-builds.md", "rollback").forEach(shipments.jdbc::execute);
+        Release.CURRENT
+                .documentedSql("compatibility/upgrading-earlier-builds.md", "rollback")
+                .forEach(shipments.jdbc::execute);
 
         assertThat(property("version")).isEqualTo("3");
         assertThat(columnNames()).containsAll(schema3);
@@ -106,6 +108,7 @@ class RollbackTest extends Deployments {
     @CsvSource({
         "SCHEMA_4, a-message-hangs monitoring operations bpmn-messages install-and-remove",
         "SCHEMA_4_REVISION_2, a-message-hangs monitoring operations bpmn-messages install-and-remove",
+        "LAST_WITHOUT_INSTANCE_LOCK, troubleshooting monitoring operations modelling upgrading",
         "LATEST, troubleshooting monitoring operations modelling upgrading"
     })
     void theSqlThatAReleaseDocumentsStillRuns(Release release, String pages) throws IOException {
@@ -114,7 +117,7 @@ class RollbackTest extends Deployments {
 
         for (String page : pages.split(" ")) {
             // One block is only a condition, to be put into the statement before it.
-            release.documentedSql(page + ".md", "(?!rollback)[\\w -]+").stream()
+            release.documentedSql("docs/" + page + ".md", "(?!rollback)[\\w -]+").stream()
                     .map(sql -> sql.startsWith("WHERE") ? "SELECT ID_ FROM FLW_PUBSUB_INBOX " + sql : sql)
                     .forEach(shipments.jdbc::execute);
         }

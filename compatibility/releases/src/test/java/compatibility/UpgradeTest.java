@@ -8,34 +8,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Upgrades to the installed jars: from the jars of the latest release, and from the rows of older ones. */
 class UpgradeTest extends Deployments {
 
     private final Map<String, Set<String>> newTables = new HashMap<>();
 
+    static Stream<Arguments> releasesAndDatabases() {
+        return Stream.of(Release.values())
+                .filter(release -> release != Release.CURRENT)
+                .flatMap(release -> Stream.of("H2", "PostgreSQL", "MariaDB")
+                        // The first schema had no script for MariaDB.
+                        .filter(database -> release != Release.SCHEMA_1 || !database.equals("MariaDB"))
+                        .map(database -> Arguments.of(release, database)));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "SCHEMA_1, H2",
-        "SCHEMA_1, PostgreSQL",
-        "SCHEMA_2, H2",
-        "SCHEMA_2, PostgreSQL",
-        "SCHEMA_2, MariaDB",
-        "SCHEMA_3, H2",
-        "SCHEMA_3, PostgreSQL",
-        "SCHEMA_3, MariaDB",
-        "SCHEMA_4, H2",
-        "SCHEMA_4, PostgreSQL",
-        "SCHEMA_4, MariaDB",
-        "SCHEMA_4_REVISION_2, H2",
-        "SCHEMA_4_REVISION_2, PostgreSQL",
-        "SCHEMA_4_REVISION_2, MariaDB",
-        "LATEST, H2",
-        "LATEST, PostgreSQL",
-        "LATEST, MariaDB"
-    })
+    @MethodSource("releasesAndDatabases")
     void anUpgradeKeepsAndDeliversEveryRow(Release release, String database) throws IOException {
         if (release == Release.LATEST) {
             install(release, database);

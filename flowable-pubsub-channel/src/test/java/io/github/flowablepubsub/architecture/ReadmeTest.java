@@ -339,6 +339,7 @@ class ReadmeTest {
                 Path.of("CONTRIBUTING.md"),
                 Path.of("CHANGELOG.md"),
                 Path.of("SECURITY.md"),
+                Path.of("compatibility/upgrading-earlier-builds.md"),
                 Path.of("sample-app/README.md")));
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(file -> file.toString().endsWith(".md"))
