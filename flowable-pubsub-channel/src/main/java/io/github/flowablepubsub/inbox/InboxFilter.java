@@ -181,12 +181,7 @@ public record InboxFilter(
         return with(List.of(others), channelKey, reason, correlationKey);
     }
 
-    /**
-     * Returns a copy of this filter with the given channel key and tenant; null matches all.
-     *
-     * @deprecated use the constructor
-     */
-    @Deprecated
+    /** Returns a copy of this filter with the given channel key and tenant; null matches all. */
     public InboxFilter withChannel(@Nullable String channelKey, @Nullable String channelTenantId) {
         return new InboxFilter(
                 states,
@@ -202,12 +197,7 @@ public record InboxFilter(
                 withoutKey);
     }
 
-    /**
-     * Returns a copy of this filter with the given event key, correlation key and message id; null matches all.
-     *
-     * @deprecated use the constructor
-     */
-    @Deprecated
+    /** Returns a copy of this filter with the given event key, correlation key and message id; null matches all. */
     public InboxFilter withKeys(
             @Nullable String eventKey, @Nullable String correlationKey, @Nullable String messageId) {
         return new InboxFilter(
@@ -224,12 +214,7 @@ public record InboxFilter(
                 withoutKey);
     }
 
-    /**
-     * Returns a copy of this filter with the given minimum age; null matches all.
-     *
-     * @deprecated use the constructor
-     */
-    @Deprecated
+    /** Returns a copy of this filter with the given minimum age; null matches all. */
     public InboxFilter withOlderThan(@Nullable Duration olderThan) {
         return new InboxFilter(
                 states,
@@ -245,12 +230,7 @@ public record InboxFilter(
                 withoutKey);
     }
 
-    /**
-     * Returns a copy of this filter with the given error text; null matches all.
-     *
-     * @deprecated use the constructor
-     */
-    @Deprecated
+    /** Returns a copy of this filter with the given error text; null matches all. */
     public InboxFilter withErrorText(@Nullable String errorText) {
         return new InboxFilter(
                 states,
