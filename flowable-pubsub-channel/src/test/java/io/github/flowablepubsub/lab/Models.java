@@ -2,7 +2,7 @@ package io.github.flowablepubsub.lab;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
 
-/** Channel, event and process of the article's order, in small. */
+/** Channel, event and process files for a small order process. */
 public final class Models {
 
     private Models() {}
