@@ -172,7 +172,7 @@ class ReadmeTest {
     void javaStandsInOurTestsAsItIsShown_andDependenciesAreOurModules() throws IOException {
         StringBuilder tests = new StringBuilder();
         for (Path file : Repository.files(ROOT)) {
-            if (file.toString().matches(".*/(src/test|quick-start/src)/.*\\.java")) {
+            if (file.toString().replace('\\', '/').matches(".*/(src/test|quick-start/src)/.*\\.java")) {
                 tests.append(squeezed(Files.readString(file)));
             }
         }

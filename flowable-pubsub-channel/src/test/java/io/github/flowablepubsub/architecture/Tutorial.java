@@ -32,7 +32,7 @@ final class Tutorial {
         Path root = Repository.ROOT.resolve(directory);
         Map<String, String> files = new TreeMap<>();
         for (Path file : Repository.files(root)) {
-            files.put(root.relativize(file).toString(), Files.readString(file));
+            files.put(root.relativize(file).toString().replace('\\', '/'), Files.readString(file));
         }
         return files;
     }
