@@ -13,7 +13,7 @@ public final class Texts {
     /** Matches the characters that some databases refuse: NUL and lone surrogates. */
     private static final Pattern REFUSED = Pattern.compile("[\\x00\\p{Cs}]");
 
-    private static final Pattern UNPRINTABLE = Pattern.compile("\\p{Cntrl}|\\p{Zl}|\\p{Zp}");
+    private static final Pattern UNPRINTABLE = Pattern.compile("\\p{Cc}|\\p{Zl}|\\p{Zp}");
 
     private Texts() {}
 
