@@ -14,12 +14,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the gcloud commands of README, documentation and set-up script with a stand-in, which knows gcloud's reference. */
 @Tag("once")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The commands and the stand-in for gcloud need bash")
 class GcloudTest {
 
     /** Flags of the commands that we use; a command needs those with an exclamation mark. */
