@@ -14,7 +14,6 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -209,7 +208,9 @@ class ReadmeTest {
     /** Its lines stand in this test as they are. */
     @Test
     void aPlainEngineUsesTheServerForTests() throws IOException {
-        assertThat(source()).contains(squeezed(snippet("docs/testing.md", "java: plain engine")));
+        assertThat(source())
+                .containsSubsequence(squeezed(snippet("docs/testing.md", "java: plain engine"))
+                        .split("…", -1));
         ProcessEngineConfigurationImpl engineConfiguration = new StandaloneProcessEngineConfiguration();
         engineConfiguration.setDatabaseSchemaUpdate("true");
         TestDatabase.H2.create().configure(engineConfiguration);
@@ -292,20 +293,25 @@ class ReadmeTest {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
             lab.channel("orderUpdates", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}");
             String id = lab.publish("orderUpdates", Models.completion("1", 1));
-            lab.inbox.messageInState(id, "PARKED");
-            List<String> words = new ArrayList<>();
-            List<RepairResult> results = new ArrayList<>();
+            long row = lab.inbox.messageInState(id, "PARKED").id();
             PubSubInboxService inbox = lab.node.pubsub.inbox();
-            InboxFilter stuck = InboxFilter.PARKED.withChannel("orderUpdates").withReason(Reason.NO_MATCH);
-            for (InboxMessage message : inbox.find(stuck, 0, 100).messages()) {
-                words.addAll(inbox.explain(message.id()));
-                results.add(inbox.discard(message.seen(), "erika", "ordered twice"));
-            }
-            InboxBulk all = inbox.retryAll(stuck, "erika");
-            assertThat(words.toString()).contains("Nobody waited for this message in time");
-            assertThat(results).hasOnlyElementsOfType(RepairResult.Done.class).hasSize(1);
-            assertThat(all.done()).isZero();
+            assertThat(inbox.explain(row).toString()).contains("Nobody waited for this message in time");
+
+            discardUnmatched(inbox);
+
+            assertThat(inbox.retryAll(InboxFilter.PARKED.withChannel("orderUpdates"), "erika")
+                            .done())
+                    .isZero();
             assertThat(lab.inbox.messageInState(id, "DISCARDED").error()).startsWith("Discarded: ordered twice");
+        }
+    }
+
+    private void discardUnmatched(PubSubInboxService inbox) {
+        InboxFilter unmatched = InboxFilter.PARKED.withChannel("orderUpdates").withReason(Reason.NO_MATCH);
+        for (InboxMessage message : inbox.find(unmatched, 0, 100).messages()) {
+            inbox.explain(message.id()).forEach(System.out::println);
+            RepairResult result = inbox.discard(message.seen(), "erika", "ordered twice");
+            System.out.println(result);
         }
     }
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,13 +147,16 @@ class RemovalTest {
         Database database = TestDatabase.H2.create();
         used(database, "java");
         ProcessEngine engine = switchedOff(database);
-        EventRepositoryService events = events(engine);
+        undeployChannels(events(engine));
+        engine.close();
+        withoutJar(database).close();
+    }
+
+    private static void undeployChannels(EventRepositoryService events) {
         events.createChannelDefinitionQuery().implementation("pubsub").list().stream()
                 .map(ChannelDefinition::getDeploymentId)
                 .distinct()
                 .forEach(events::deleteDeployment);
-        engine.close();
-        withoutJar(database).close();
     }
 
     /** The type stays known, whatever files say; no table is needed, and Pub/Sub keeps the messages. */
@@ -173,9 +178,15 @@ class RemovalTest {
                 .isZero();
 
         used(database, "aus");
-        switchedOff(database).close();
         String id = server.publish("aus", Models.completion("1", 1), Map.of());
-        assertThat(server.stats("aus-sub").backlog()).isEqualTo(1);
+        ProcessEngine running = switchedOff(database);
+        try {
+            // No event marks that nothing is pulled, so the test watches for a while.
+            await().during(Duration.ofSeconds(3))
+                    .until(() -> server.stats("aus-sub").backlog() == 1);
+        } finally {
+            running.close();
+        }
         try (Node on = Node.start(database, Node.settings(server.endpoint()))) {
             new InboxTable(database).messageInState(id, "WAITING");
             assertThat(on.pubsub.consumers()).hasSize(2);

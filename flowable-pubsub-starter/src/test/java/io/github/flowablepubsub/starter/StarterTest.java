@@ -11,12 +11,12 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
@@ -50,23 +50,22 @@ class StarterTest {
 
         @Bean
         FailureClassifier billingOutages() {
-            return failure -> hasCause(failure, BillingUnavailableException.class) ? FailureKind.INFRASTRUCTURE : null;
+            return failure -> {
+                for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                    if (cause instanceof ConnectException) {
+                        return FailureKind.INFRASTRUCTURE;
+                    }
+                }
+                return null;
+            };
         }
 
         @Bean
         Runnable billing() {
             return () -> {
-                throw new BillingUnavailableException();
+                throw new UncheckedIOException(new ConnectException("The billing service is down"));
             };
         }
-    }
-
-    private static final class BillingUnavailableException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    private static boolean hasCause(Throwable failure, Class<?> type) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(type::isInstance);
     }
 
     @Test
@@ -245,10 +244,7 @@ class StarterTest {
     void propertyDefaultsAreThePluginsDefaults() {
         try (ConfigurableApplicationContext app = testApp.run()) {
             PubSubProperties properties = app.getBean(PubSubProperties.class);
-            assertThat(properties.toSettings())
-                    .usingRecursiveComparison()
-                    .comparingOnlyFieldsOfTypes(boolean.class, int.class, Duration.class, Map.class)
-                    .isEqualTo(new PubSubSettings());
+            assertThat(properties.toSettings()).usingRecursiveComparison().isEqualTo(new PubSubSettings());
         }
     }
 }

@@ -67,16 +67,18 @@ final class BillingNode {
         while (true) {
             work(
                     engine.getManagementService(),
-                    "worker-" + ProcessHandle.current().pid());
+                    invoices,
+                    "worker-" + ProcessHandle.current().pid(),
+                    LEASE);
             Thread.sleep(LOOK_AGAIN.toMillis());
         }
     }
 
     @SuppressWarnings("NullAway") // The process has both variables.
-    private void work(ManagementService management, String workerId) {
+    private static void work(ManagementService management, Invoices invoices, String workerId, Duration lease) {
         for (AcquiredExternalWorkerJob job : management
                 .createExternalWorkerJobAcquireBuilder()
-                .topic("create-invoice", LEASE)
+                .topic("create-invoice", lease)
                 .acquireAndLock(1, workerId)) {
             try {
                 Map<String, Object> order = job.getVariables();

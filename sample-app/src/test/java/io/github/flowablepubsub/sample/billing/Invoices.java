@@ -3,18 +3,9 @@ package io.github.flowablepubsub.sample.billing;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Writes invoices of several thousand line items. */
-class Invoices {
+/** Writes invoices of several thousand line items. It resumes after the last one that was committed. */
+record Invoices(JdbcClient jdbc, TransactionTemplate newTransaction) {
 
-    private final JdbcClient jdbc;
-    private final TransactionTemplate newTransaction;
-
-    Invoices(JdbcClient jdbc, TransactionTemplate newTransaction) {
-        this.jdbc = jdbc;
-        this.newTransaction = newTransaction;
-    }
-
-    /** Resumes after the last line item that was committed. */
     void write(String orderId, int lineItems) {
         int written = jdbc.sql("select count(*) from invoice_line where order_id = ?")
                 .param(orderId)
