@@ -3,11 +3,11 @@ package io.github.flowablepubsub.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
-import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
@@ -19,11 +19,16 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.Principal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +36,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -45,6 +49,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class InboxEndpointTest {
 
     private static final String EXPOSED = "--management.endpoints.web.exposure.include=pubsubinbox";
+
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static final String SECRET = "Geheimnis";
 
@@ -143,7 +149,7 @@ class InboxEndpointTest {
             request.header("Content-Type", "application/json").POST(BodyPublishers.ofString(body));
         }
         try {
-            return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString());
+            return HTTP.send(request.build(), BodyHandlers.ofString());
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -257,6 +263,92 @@ class InboxEndpointTest {
         }
     }
 
+    @Test
+    void aFilterIsAppliedOrRefused() {
+        try (ConfigurableApplicationContext app = run(
+                EXPOSED,
+                "--test.logged-in=true",
+                "--flowable.pubsub.admin.write-roles=OPERATOR",
+                "--flowable.pubsub.admin.show-payload=true")) {
+            long row = parked(app, 1).get(0).id();
+            List<String> filters = List.of(
+                    "state=WAITING",
+                    "channel=NOPE",
+                    "channelTenant=NOPE",
+                    "reason=AMBIGUOUS",
+                    "event=NOPE",
+                    "correlationKey=NOPE",
+                    "messageId=NOPE",
+                    "olderThan=1d",
+                    "newerThan=1ms",
+                    "withoutKey=true",
+                    "errorText=NOPE");
+            for (String route : List.of("", "/messages/counts", "/messages/selection")) {
+                assertThat(ok(app, route, null)).contains("NO_MATCH");
+                filters.forEach(filter -> assertThat(ok(app, route + "?" + filter, null))
+                        .as(filter)
+                        .doesNotContain("NO_MATCH"));
+            }
+
+            List<String> refused = new ArrayList<>(List.of(
+                    "/instances/overdue?correlationKey=NOPE",
+                    "/instances/waiting?channel=NOPE",
+                    "/messages/counts?process=NOPE",
+                    "/audit/operations?operation=1",
+                    "/sends/unsent?q=NOPE"));
+            for (String route : List.of(
+                    "/groups?",
+                    "/messages/failed?",
+                    "/messages/timeline?q=" + row + "&",
+                    "/orders/search?q=0&",
+                    "/instances/suspended?",
+                    "/jobs/failed?",
+                    "/sends/unsent?",
+                    "/audit/entries?")) {
+                ok(app, route, null);
+                filters.forEach(filter -> refused.add(route + filter));
+            }
+            assertThat(refused).allSatisfy(path -> assertRefused(http(app, path, null), "There is no parameter"));
+            assertRefused(
+                    http(app, "/jobs/selected/retry", "{\"ids\": \"1\", \"instance\": \"2\"}"),
+                    "There is no parameter instance, allowed: why, actor, ids, operation");
+            assertRefused(http(app, "/" + row + "/retry", "{\"receiver\": \"2\"}"), "There is no parameter receiver");
+            assertRefused(http(app, "?olderThan=soon", null), "olderThan is soon, allowed: a duration");
+            assertRefused(http(app, "/instances/waiting?process=%00", null), "process has a NUL character");
+            assertThat(ok(app, "?state=OPEN&state=PARKED", null)).contains("NO_MATCH");
+        }
+    }
+
+    private static void assertRefused(HttpResponse<String> response, String why) {
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains(why);
+    }
+
+    @Test
+    @Tag("extended")
+    void aDatabaseOutageIsNamed() throws SQLException {
+        try (ConfigurableApplicationContext app = run(EXPOSED, "--spring.datasource.hikari.connection-timeout=1000");
+                Connection connection = app.getBean(DataSource.class).getConnection();
+                Statement h2 = connection.createStatement()) {
+            h2.execute("set exclusive 2"); // closes all other connections, and refuses new ones
+            List<HttpResponse<String>> responses = List.of(
+                    http(app, "/groups", null),
+                    http(app, "/orders/search?q=1", null),
+                    http(app, "/1/retry", "{\"actor\": \"erika\"}"));
+            HttpResponse<String> page = http(app, "/console", null);
+            h2.execute("set exclusive 0");
+            // HikariCP does not recognize H2's error for a closed connection.
+            app.getBean(HikariDataSource.class).getHikariPoolMXBean().softEvictConnections();
+
+            assertThat(page.statusCode()).isEqualTo(200);
+            assertThat(responses).allSatisfy(response -> {
+                assertThat(response.statusCode()).isEqualTo(503);
+                assertThat(response.body()).contains("\"unavailable\":\"database\"", "The database is unavailable.");
+            });
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> ok(app, "/groups", null));
+        }
+    }
+
     /** What a process said about a body stays with the row when that is held back, delivered or filtered. */
     @Test
     void whatEarlierFailuresSaidIsNotShown() {
@@ -275,27 +367,16 @@ class InboxEndpointTest {
 
     @Test
     void whoIsLoggedInIsTheActor_whateverTheRequestSays() {
-        try (ConfigurableApplicationContext app = run(EXPOSED, "--flowable.pubsub.admin.show-payload=true")) {
+        try (ConfigurableApplicationContext app =
+                run(EXPOSED, "--test.logged-in=true", "--flowable.pubsub.admin.show-payload=true")) {
             InboxMessage message = parked(app, 1).get(0);
             assertThat(ok(app, "/" + message.id(), null)).contains(SECRET, "\"payloadIsBase64\":false");
-            SecurityContext kermit = new SecurityContext() {
-                @Override
-                public Principal getPrincipal() {
-                    return () -> "kermit";
-                }
-
-                @Override
-                public boolean isUserInRole(String role) {
-                    return false;
-                }
-            };
-            app.getBean(InboxEndpoint.class)
-                    .changeMessage(kermit, message.id(), "discard", null, null, null, "weg", null, "erika");
+            ok(app, "/" + message.id() + "/discard", "{\"why\": \"weg\", \"actor\": \"kermit\"}");
             assertThat(app.getBean(PubSubInboxService.class)
                             .get(message.id())
                             .orElseThrow()
                             .finishedBy())
-                    .isEqualTo("kermit");
+                    .isEqualTo("erika");
         }
     }
 

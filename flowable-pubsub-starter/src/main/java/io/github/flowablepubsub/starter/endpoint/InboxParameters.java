@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.operations.Waits;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -25,6 +26,20 @@ import org.jspecify.annotations.Nullable;
  */
 record InboxParameters(boolean showPayload) {
 
+    /** The parameters that {@link #filter} reads. */
+    static final List<String> FILTER = List.of(
+            "state",
+            "channel",
+            "channelTenant",
+            "reason",
+            "event",
+            "correlationKey",
+            "messageId",
+            "olderThan",
+            "newerThan",
+            "withoutKey",
+            "errorText");
+
     private static final Duration MAX_AGE = Duration.ofDays(36_500);
     private static final int MAX_MANY = 10_000;
 
@@ -40,30 +55,15 @@ record InboxParameters(boolean showPayload) {
         return many;
     }
 
-    InboxFilter filter(
-            @Nullable String state,
-            @Nullable String channel,
-            @Nullable String channelTenant,
-            @Nullable String reason,
-            @Nullable String event,
-            @Nullable String correlationKey,
-            @Nullable String messageId,
-            @Nullable Duration olderThan,
-            @Nullable String errorText,
-            @Nullable Duration newerThan,
-            @Nullable Boolean withoutKey) {
+    InboxFilter filter(RouteRequest request) {
+        String errorText = criterion(request, "errorText");
         if (errorText != null && !showPayload) {
             throw new IllegalArgumentException(
                     "errorText looks into errors that may quote bodies, which are not shown here:"
                             + " see flowable.pubsub.admin.show-payload");
         }
-        for (String value : Arrays.asList(channel, channelTenant, event, correlationKey, messageId, errorText)) {
-            if (value != null && value.indexOf('\0') >= 0) {
-                throw new IllegalArgumentException("A parameter has a NUL character, which no message has");
-            }
-        }
-        checkAge("olderThan", olderThan);
-        checkAge("newerThan", newerThan);
+        String state = request.text("state");
+        String reason = request.text("reason");
         List<MessageState> states = state == null
                 ? InboxFilter.UNFINISHED.states()
                 : Arrays.stream(state.split(",", -1))
@@ -71,22 +71,41 @@ record InboxParameters(boolean showPayload) {
                         .toList();
         return new InboxFilter(
                 states,
-                channel,
-                channelTenant,
+                criterion(request, "channel"),
+                criterion(request, "channelTenant"),
                 reason == null ? null : constant("reason", Reason.class, reason),
-                event,
-                correlationKey,
-                messageId,
-                olderThan,
+                criterion(request, "event"),
+                criterion(request, "correlationKey"),
+                criterion(request, "messageId"),
+                age(request, "olderThan"),
                 errorText,
-                newerThan,
-                Boolean.TRUE.equals(withoutKey));
+                age(request, "newerThan"),
+                request.flag("withoutKey"));
     }
 
-    private static void checkAge(String name, @Nullable Duration age) {
+    static Waits.Filter waitFilter(RouteRequest request, boolean overdue) {
+        return new Waits.Filter(
+                criterion(request, "process"),
+                criterion(request, "activity"),
+                criterion(request, "event"),
+                age(request, "olderThan"),
+                overdue);
+    }
+
+    private static @Nullable String criterion(RouteRequest request, String name) {
+        String value = request.text(name);
+        if (value != null && value.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException(name + " has a NUL character, which no stored value has");
+        }
+        return value;
+    }
+
+    private static @Nullable Duration age(RouteRequest request, String name) {
+        Duration age = request.duration(name);
         if (age != null && age.compareTo(MAX_AGE) > 0) {
             throw new IllegalArgumentException(name + " is " + age + ", allowed: up to " + MAX_AGE);
         }
+        return age;
     }
 
     /** Parses a JSON object whose values are strings. */
@@ -146,7 +165,8 @@ record InboxParameters(boolean showPayload) {
     }
 
     static IllegalArgumentException unknown(String value, List<String> allowed) {
-        return new IllegalArgumentException("There is no " + value + ", allowed: " + String.join(", ", allowed));
+        return new IllegalArgumentException(
+                "There is no " + value + ", allowed: " + (allowed.isEmpty() ? "none" : String.join(", ", allowed)));
     }
 
     static <E extends Enum<E>> E constant(String what, Class<E> type, String name) {

@@ -1,12 +1,19 @@
 package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.support.Causes;
 import java.security.Principal;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.InvocationContext;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
@@ -16,8 +23,8 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Guards requests to {@link InboxEndpoint}: a missing login or role gets 403, and an invalid request gets 400 with the
- * reason. An unknown parameter is invalid, because Spring would silently drop it, and with it the intended filter.
+ * Guards requests to {@link InboxEndpoint}: a missing login or role gets 403, an invalid request gets 400 with the
+ * reason, and a database outage gets 503.
  *
  * @param requireLogin whether a login is needed
  */
@@ -26,9 +33,6 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
 
     /** A parameter to ignore: Spring Security appends it to the URL after a form login. */
     private static final String AFTER_LOGIN = "continue";
-
-    /** The page's own parameter: the view to show. A form login keeps a URL's query, but drops its fragment. */
-    private static final String VIEW = "at";
 
     /** Returns whether nobody is logged in. WebFlux represents an anonymous user by a principal too. */
     private static boolean isNobody(@Nullable Principal principal) {
@@ -51,8 +55,8 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
         if (!endpoint.equals(EndpointId.of(InboxEndpoint.ID))) {
             return invoker;
         }
-        List<String> known = parameters.stream()
-                .filter(parameter -> !parameter.getType().equals(SecurityContext.class))
+        List<String> selectors = parameters.stream()
+                .filter(parameter -> !parameter.getType().equals(InboxEndpoint.Call.class))
                 .map(OperationParameter::getName)
                 .toList();
         return context -> {
@@ -73,18 +77,38 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
                 return access.needsWriteRole();
             }
             try {
-                for (String name : context.getArguments().keySet()) {
-                    if (!known.contains(name)
-                            && !name.equals(AFTER_LOGIN)
-                            && !(name.equals(VIEW) && type == OperationType.READ)) {
-                        throw InboxParameters.unknown("parameter " + name, known);
-                    }
-                }
-                return invoker.invoke(context);
+                return invoker.invoke(withCall(context, login, selectors));
             } catch (IllegalArgumentException e) {
-                return new WebEndpointResponse<>(
-                        Map.of("why", String.valueOf(e.getMessage())), WebEndpointResponse.STATUS_BAD_REQUEST);
+                return Responses.problem(WebEndpointResponse.STATUS_BAD_REQUEST, String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) {
+                if (isDatabaseOutage(e)) {
+                    return Responses.databaseUnavailable(DatabaseFailures.summary(e));
+                }
+                throw e;
             }
         };
+    }
+
+    /** Moves all arguments that are not part of the path into the operation's argument {@code call}. */
+    private static InvocationContext withCall(
+            InvocationContext context, SecurityContext login, List<String> selectors) {
+        Map<String, Object> arguments = new HashMap<>();
+        Map<String, Object> parameters = new LinkedHashMap<>();
+        context.getArguments().forEach((name, value) -> {
+            if (selectors.contains(name)) {
+                arguments.put(name, value);
+            } else if (value != null && !name.equals(AFTER_LOGIN)) {
+                parameters.put(name, value);
+            }
+        });
+        arguments.put("call", new InboxEndpoint.Call(login, parameters));
+        return new InvocationContext(login, arguments);
+    }
+
+    private static boolean isDatabaseOutage(RuntimeException failure) {
+        return DatabaseFailures.cannotConnect(failure)
+                || DatabaseFailures.breaksConnection(failure)
+                || (Causes.include(failure, SQLException.class)
+                        && DatabaseFailures.kind(failure) == FailureKind.INFRASTRUCTURE);
     }
 }

@@ -114,18 +114,6 @@ record InboxViews(boolean showPayload) {
                 page.messages().stream().map(this::message).toList(), page.next() != null, page.next(), nextPage);
     }
 
-    /** Builds a map from alternating names and values, leaving out null values. */
-    static Map<String, Object> given(@Nullable Object... namesAndValues) {
-        Map<String, Object> given = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            Object value = namesAndValues[i + 1];
-            if (value != null) {
-                given.put(String.valueOf(namesAndValues[i]), value instanceof Number ? value : value.toString());
-            }
-        }
-        return given;
-    }
-
     Message message(InboxMessage row) {
         String error = row.error();
         if (!showPayload && error != null) {

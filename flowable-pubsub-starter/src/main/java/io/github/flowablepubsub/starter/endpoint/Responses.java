@@ -28,6 +28,8 @@ public final class Responses {
 
     record Problem(String why) {}
 
+    record Outage(String unavailable, String why, String cause) {}
+
     record Outcome(String result, @Nullable String why) {}
 
     private Responses() {}
@@ -38,6 +40,12 @@ public final class Responses {
 
     static WebEndpointResponse<Object> problem(int status, String why) {
         return new WebEndpointResponse<>(fields(new Problem(why)), status);
+    }
+
+    static WebEndpointResponse<Object> databaseUnavailable(String cause) {
+        return new WebEndpointResponse<>(
+                fields(new Outage("database", "The database is unavailable.", cause)),
+                WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
     }
 
     static WebEndpointResponse<Object> done() {

@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.starter.endpoint;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointHttpMethod;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * An entry of {@link InboxRoutes}.
+ *
+ * @param path the segments below the endpoint; {@code *} matches any one segment
+ * @param parameters all that a request may have
+ * @param needsWriteRole whether the route is refused in an application that has set no roles
+ * @param internal whether only the console uses the route, so that it may change in any release
+ */
+record Route(
+        WebEndpointHttpMethod method,
+        List<String> path,
+        List<String> parameters,
+        boolean needsWriteRole,
+        boolean internal,
+        Function<RouteRequest, WebEndpointResponse<Object>> handler) {
+
+    static final String ANY = "*";
+
+    static Builder get(String path) {
+        return new Builder(WebEndpointHttpMethod.GET, path);
+    }
+
+    static Builder post(String path) {
+        return new Builder(WebEndpointHttpMethod.POST, path).with("why", "actor");
+    }
+
+    boolean matches(List<String> segments) {
+        return segments.size() == path.size()
+                && IntStream.range(0, path.size())
+                        .allMatch(i -> path.get(i).equals(ANY) || path.get(i).equals(segments.get(i)));
+    }
+
+    @Override
+    public String toString() {
+        return method + " /" + String.join("/", path);
+    }
+
+    static final class Builder {
+        private final WebEndpointHttpMethod method;
+        private final List<String> path;
+        private final List<String> parameters = new ArrayList<>();
+        private boolean needsWriteRole;
+        private boolean internal;
+
+        private Builder(WebEndpointHttpMethod method, String path) {
+            this.method = method;
+            this.path = path.isEmpty() ? List.of() : List.of(path.split("/", -1));
+        }
+
+        Builder with(String... names) {
+            return with(List.of(names));
+        }
+
+        Builder with(List<String> names) {
+            parameters.addAll(names);
+            return this;
+        }
+
+        Builder forWriteRole() {
+            needsWriteRole = true;
+            return this;
+        }
+
+        Builder internal() {
+            internal = true;
+            return this;
+        }
+
+        /** Completes a route whose handler returns the body of a response with status 200. */
+        Route returns(Function<RouteRequest, Record> handler) {
+            return responds(handler.andThen(Responses::ok));
+        }
+
+        /** Completes a route whose handler chooses the status. */
+        Route responds(Function<RouteRequest, WebEndpointResponse<Object>> handler) {
+            return new Route(method, path, List.copyOf(parameters), needsWriteRole, internal, handler);
+        }
+    }
+}

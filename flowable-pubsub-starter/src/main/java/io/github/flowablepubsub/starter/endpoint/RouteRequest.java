@@ -1,0 +1,95 @@
+package io.github.flowablepubsub.starter.endpoint;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionException;
+
+/** A request as its route's handler sees it. It can't have a parameter that the route does not list. */
+record RouteRequest(Route route, List<String> path, Map<String, Object> parameters, SecurityContext login) {
+
+    private static final int DEFAULT_LIMIT = 100;
+
+    RouteRequest {
+        for (String name : parameters.keySet()) {
+            if (!route.parameters().contains(name)) {
+                throw InboxParameters.unknown("parameter " + name, route.parameters());
+            }
+        }
+    }
+
+    /** Returns the segment of the path that the route's {@code *} has matched. */
+    String key() {
+        return path.get(route.path().indexOf(Route.ANY));
+    }
+
+    /** Returns the {@link #key} as the id of a row. */
+    long row() {
+        return InboxParameters.id(key());
+    }
+
+    /** Returns the logged-in user, or without a login the one whom the request names. */
+    String actor() {
+        String user = SessionResource.user(login);
+        return user == null ? textOrEmpty("actor") : user;
+    }
+
+    int limit() {
+        return Objects.requireNonNullElse(integer("limit"), DEFAULT_LIMIT);
+    }
+
+    @Nullable
+    String text(String name) {
+        return value(name, String.class, "a text");
+    }
+
+    /** Returns an empty text for a missing parameter. Where one is required, the service refuses that and says why. */
+    String textOrEmpty(String name) {
+        return Objects.requireNonNullElse(text(name), "");
+    }
+
+    @Nullable
+    Long number(String name) {
+        return value(name, Long.class, "a whole number");
+    }
+
+    @Nullable
+    Integer integer(String name) {
+        return value(name, Integer.class, "a whole number up to " + Integer.MAX_VALUE);
+    }
+
+    @Nullable
+    Duration duration(String name) {
+        return value(name, Duration.class, "a duration, such as 10m or PT1H");
+    }
+
+    boolean flag(String name) {
+        return Boolean.TRUE.equals(value(name, Boolean.class, "true or false"));
+    }
+
+    /** Returns the parameters that the request for the next page must repeat. */
+    Map<String, Object> repeated() {
+        Map<String, Object> repeated = new LinkedHashMap<>();
+        route.parameters().stream()
+                .filter(parameters::containsKey)
+                .forEach(name -> repeated.put(name, name.equals("limit") ? limit() : textOrEmpty(name)));
+        return repeated;
+    }
+
+    private <T> @Nullable T value(String name, Class<T> type, String allowed) {
+        if (!route.parameters().contains(name)) {
+            throw new IllegalStateException(route + " reads the parameter " + name + ", but does not list it");
+        }
+        Object value = parameters.get(name);
+        try {
+            return ApplicationConversionService.getSharedInstance().convert(value, type);
+        } catch (ConversionException e) {
+            throw new IllegalArgumentException(name + " is " + value + ", allowed: " + allowed, e);
+        }
+    }
+}
