@@ -19,6 +19,7 @@ import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.Triggered;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,6 +55,7 @@ public class Correlator {
     private final InstanceTurns turns = new InstanceTurns();
     private final Receivers receivers;
     private final UniqueStarts uniqueStarts;
+    private final LateReplies lateReplies;
     private final MessageReader reader;
     private final EventDefinitions definitions;
     private final Tracing tracing;
@@ -67,6 +69,7 @@ public class Correlator {
             Tracing tracing) {
         this.receivers = new Receivers(engine);
         this.uniqueStarts = new UniqueStarts(receivers);
+        this.lateReplies = new LateReplies(engine, receivers);
         this.reader = reader;
         this.definitions = definitions;
         this.tracing = tracing;
@@ -75,8 +78,8 @@ public class Correlator {
 
     /** Prepares a message for the methods that search for its receivers. Reads nothing yet. */
     public PendingMessage parseOnce(
-            RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince) {
-        return new PendingMessage(reader.parseOnce(channel, message), waitingSince);
+            RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince, Duration age) {
+        return new PendingMessage(reader.parseOnce(channel, message), waitingSince, age);
     }
 
     public InstanceTurns turns() {
@@ -120,7 +123,11 @@ public class Correlator {
                 found = underLocks(
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
-            return found.rejection() == null ? deliver(found, beforeDelivery) : found.rejection();
+            if (found.rejection() != null) {
+                return found.rejection();
+            }
+            lateReplies.check(pending, found.receivers());
+            return deliver(found, beforeDelivery);
         });
     }
 

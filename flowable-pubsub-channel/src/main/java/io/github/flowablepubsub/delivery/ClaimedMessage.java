@@ -71,7 +71,11 @@ final class ClaimedMessage {
 
     PendingMessage parse(InboxSession session) {
         if (parsed == null) {
-            parsed = correlator.parseOnce(channel, load(session), row.waiting() == null ? null : row.waitingSince());
+            parsed = correlator.parseOnce(
+                    channel,
+                    load(session),
+                    row.waiting() == null ? null : row.waitingSince(),
+                    Duration.between(row.receivedAt(), row.now()));
         }
         return parsed;
     }
@@ -121,7 +125,9 @@ final class ClaimedMessage {
         memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
         try {
             Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
-            return correlator.reasonToWait(correlator.parseOnce(channel, olderMessage, message.waitingSince())) == null;
+            Duration age = Duration.between(message.receivedAt(), row.now());
+            PendingMessage pending = correlator.parseOnce(channel, olderMessage, message.waitingSince(), age);
+            return correlator.reasonToWait(pending) == null;
         } catch (RuntimeException | LinkageError e) {
             return true;
         }
