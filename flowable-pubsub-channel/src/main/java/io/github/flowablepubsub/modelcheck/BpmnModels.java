@@ -52,6 +52,7 @@ public final class BpmnModels {
                 List.copyOf(receivers.values()),
                 senders,
                 BpmnRivals.find(process, nodes, receivers),
+                RequestLoops.withReusedKey(receivers),
                 ignored);
     }
 

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
  * What the rules need to know about one process or case. {@link BpmnModels} and {@link CmmnModels} extract it.
  *
  * @param rivals the pairs of receivers that wait side by side for the same message, in no particular order
+ * @param repeatedRequests the send tasks that can ask again with what seems to be the same key
  */
 @Internal
 public record Model(
@@ -17,6 +18,7 @@ public record Model(
         List<Receiver> receivers,
         List<Sender> senders,
         List<Rivals> rivals,
+        List<Receiver> repeatedRequests,
         List<IgnoredSetting> ignoredSettings) {
 
     String tenantId() {
@@ -34,7 +36,15 @@ public record Model(
                 .map(plainMessage ->
                         new Receiver("", Receiver.Role.WAITS, "${unknown}", plainMessage, Map.of(), List.of()))
                 .toList();
-        return new Model(origin, false, anything, List.of(), List.of(), List.of());
+        return new Model(origin, false, anything, List.of(), List.of(), List.of(), List.of());
+    }
+
+    /** Returns the keys of the events that start this model. */
+    public List<String> startEvents() {
+        return receivers.stream()
+                .filter(receiver -> receiver.role().startsByItself() && receiver.receivesFixedEvent())
+                .map(Receiver::name)
+                .toList();
     }
 
     /** Returns whether an element receives this event or BPMN message, or an expression decides. */

@@ -72,7 +72,9 @@ public record ModelFinding(
         /** An element has a setting that Flowable ignores, or that can't work. */
         INEFFECTIVE_SETTING,
         /** A process or case that its file no longer has still starts on the same event as another. */
-        OBSOLETE_START
+        OBSOLETE_START,
+        /** A send task in a loop seems to wait for each reply by the same key. This is always a hint. */
+        REUSED_REQUEST_KEY
     }
 
     /** Returns the entry for {@code flowable.pubsub.model-check.ignore} that accepts this finding. */

@@ -46,6 +46,7 @@ record ReceiverRules(Deployed deployed, Model model) {
                                 : missingCorrelation(receiver, event.get(), sources),
                         values.stream(),
                         uniqueStart(receiver, event.get()),
+                        reusedKey(receiver),
                         outParameters(receiver, event.get(), sources))
                 .flatMap(problems -> problems);
     }
@@ -110,6 +111,21 @@ record ReceiverRules(Deployed deployed, Model model) {
                 "It takes any order's message.",
                 "Add <flowable:" + (receiver.role() == Role.AWAITS_REPLY ? "triggerEvent" : "event")
                         + "CorrelationParameter name=\"" + parameter + "\" value=\"${" + parameter + "}\"/>."));
+    }
+
+    private Stream<Problem> reusedKey(Receiver receiver) {
+        if (!model.repeatedRequests().contains(receiver)) {
+            return Stream.empty();
+        }
+        return Stream.of(model.origin()
+                .problem(
+                        Severity.HINT,
+                        Code.REUSED_REQUEST_KEY,
+                        receiver.id(),
+                        "It sends its request in a loop, and the key of the reply does not seem to change.",
+                        "If so, a late or repeated reply to one request answers the next one.",
+                        "Send a new number with each request, and make it a correlation parameter of event "
+                                + receiver.name() + "; see docs/sending.md#one-key-per-request."));
     }
 
     private Stream<Problem> uniqueStart(Receiver receiver, EventFile event) {

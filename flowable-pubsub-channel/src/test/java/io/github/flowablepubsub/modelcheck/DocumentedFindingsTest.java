@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DocumentedFindingsTest extends SharedShop {
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REUSED_REQUEST_KEY") // LateReplyTest follows its advice
     void theWrongSnippetIsFoundAndTheRightOneIsNot(ModelFinding.Code code) throws IOException {
         String page = Files.readString(Path.of("../docs/model-check.md"));
         String section = page.substring(page.indexOf("### `" + code + "`"));
