@@ -6,10 +6,12 @@ import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.flowable.cmmn.api.CmmnRepositoryService;
 import org.flowable.cmmn.api.repository.CaseDefinition;
 import org.flowable.cmmn.engine.CmmnEngineConfiguration;
 import org.flowable.cmmn.engine.impl.deployer.CmmnDeploymentManager;
+import org.flowable.common.engine.impl.EngineDeployer;
 
 /** The CMMN part of {@link DefinitionReader}. This class is loaded only if there is a CMMN engine. */
 final class CaseDefinitions {
@@ -60,8 +62,8 @@ final class CaseDefinitions {
                         origin, repository.getCmmnModel(found.getId()).getCaseById(found.getKey())));
     }
 
-    static void addDeployer(Object engine, DeploymentSignal signal) {
+    static void changeDeployers(Object engine, UnaryOperator<List<EngineDeployer>> change) {
         CmmnDeploymentManager manager = ((CmmnEngineConfiguration) engine).getDeploymentManager();
-        manager.setDeployers(signal.after(manager.getDeployers()));
+        manager.setDeployers(change.apply(manager.getDeployers()));
     }
 }

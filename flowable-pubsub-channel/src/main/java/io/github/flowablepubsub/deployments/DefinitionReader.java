@@ -81,7 +81,7 @@ final class DefinitionReader {
         this.hasAppConsumers = hasAppConsumers;
     }
 
-    /** Queries which definitions are deployed, without parsing them. */
+    /** Queries which definitions are deployed, without parsing them. Any thread may call this. */
     Listing list() {
         EventRepositoryService repository = registry.getEventRepositoryService();
         List<ChannelDefinition> channels = repository
@@ -180,7 +180,7 @@ final class DefinitionReader {
         List<EventFile> events = listing.events().stream()
                 .flatMap(event -> parse(event).stream())
                 .toList();
-        List<Model> models = listing.models().stream().map(this::model).toList();
+        List<Model> models = models(listing);
         return new Deployed(
                 models,
                 events,
@@ -188,6 +188,11 @@ final class DefinitionReader {
                 this::fallbackTenant,
                 receivedElsewhere(channels, models, listing),
                 this::dropped);
+    }
+
+    /** Parses only the listed processes and cases. */
+    List<Model> models(Listing listing) {
+        return listing.models().stream().map(this::model).toList();
     }
 
     /** Returns the processes and cases that the latest version of their file no longer has. */

@@ -2,14 +2,10 @@ package io.github.flowablepubsub.deployments;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.AfterCommit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.flowable.common.engine.api.repository.EngineDeployment;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.EngineDeployer;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.engine.impl.persistence.deploy.DeploymentManager;
 
 /**
  * Reports the committed deployments and undeployments of a process or CMMN engine. It is a deployer, because an event listener would be
@@ -20,19 +16,7 @@ public record DeploymentSignal(Runnable listener) implements EngineDeployer {
 
     /** Makes this the last deployer of a process or CMMN engine, unless it already is one. */
     public void addTo(AbstractEngineConfiguration engine) {
-        if (engine instanceof ProcessEngineConfigurationImpl processEngine) {
-            DeploymentManager manager = processEngine.getDeploymentManager();
-            manager.setDeployers(after(manager.getDeployers()));
-        } else {
-            CaseDefinitions.addDeployer(engine, this);
-        }
-    }
-
-    List<EngineDeployer> after(List<EngineDeployer> deployers) {
-        List<EngineDeployer> all = new ArrayList<>(deployers);
-        all.removeIf(DeploymentSignal.class::isInstance);
-        all.add(this);
-        return all;
+        EngineDeployers.addLast(engine, this);
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ public final class ModelCheck {
     private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
 
     private final DefinitionReader reader;
+    private final DeploymentGuard guard;
     private final ModelCheckMode mode;
     private final IgnoredFindings ignored;
     private final InstantSource clock;
@@ -62,6 +64,7 @@ public final class ModelCheck {
             IgnoredFindings ignored,
             InstantSource clock) {
         this.reader = new DefinitionReader(engine, registry, hasAppConsumers);
+        this.guard = new DeploymentGuard(new DefinitionReader(engine, registry, hasAppConsumers), ignored);
         this.mode = mode;
         this.ignored = ignored;
         this.clock = clock;
@@ -82,7 +85,14 @@ public final class ModelCheck {
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .toList();
         if (mode == ModelCheckMode.FAIL && !errors.isEmpty()) {
-            throw new ModelCheckException(errors);
+            throw ModelCheckException.refusedStart(errors);
+        }
+    }
+
+    /** In the mode {@code FAIL}, checks the deployments of a process or CMMN engine before they commit. */
+    public void guardDeployments(AbstractEngineConfiguration engine) {
+        if (mode == ModelCheckMode.FAIL) {
+            EngineDeployers.addLast(engine, guard);
         }
     }
 

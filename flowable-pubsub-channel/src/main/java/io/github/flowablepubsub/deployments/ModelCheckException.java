@@ -7,30 +7,60 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
 
-/** Stops the start because the model check has found errors, and its mode is {@code fail}. */
+/** Refuses a start or a deployment because the model check has found errors, and its mode is {@code fail}. */
 @Internal
 public final class ModelCheckException extends FlowableException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The first line of the report. */
-    public static final String SUMMARY =
-            "The deployed models do not fit together, and " + Setting.MODEL_CHECK_MODE + " is fail:";
+    private static final String WAY_BACK = "To go back, restart a node of the previous release, which deploys its files"
+            + " again. A channel, process or case that this release has added or renamed stays deployed even then. If"
+            + " it stops that start, set " + Setting.MODEL_CHECK_MODE + " to warn until you have fixed or retired it."
+            + " See docs/model-check.md#a-refused-release";
 
-    /** The last line of the report. */
-    public static final String NOTE =
-            "A file that was renamed or deleted stays deployed until you undeploy it. See docs/model-check.md";
-
+    private final String summary;
     private final transient List<ModelFinding> errors;
+    private final String note;
 
-    ModelCheckException(List<ModelFinding> errors) {
+    private ModelCheckException(String summary, List<ModelFinding> errors, String note) {
         super(errors.stream()
                 .map(ModelCheck::describe)
-                .collect(Collectors.joining("\n - ", SUMMARY + "\n - ", "\n" + NOTE)));
+                .collect(Collectors.joining("\n - ", summary + "\n - ", "\n" + note)));
+        this.summary = summary;
         this.errors = errors;
+        this.note = note;
+        setLogged(false); // the caller reports it; Flowable would add a stack trace
+    }
+
+    static ModelCheckException refusedStart(List<ModelFinding> errors) {
+        return new ModelCheckException(
+                "The deployed models do not fit together, and " + Setting.MODEL_CHECK_MODE + " is fail:",
+                errors,
+                "These files stay deployed, and running nodes use them. " + WAY_BACK);
+    }
+
+    static ModelCheckException refusedDeployment(List<ModelFinding> errors) {
+        return new ModelCheckException(
+                "A deployment is refused, because the models would not fit together and " + Setting.MODEL_CHECK_MODE
+                        + " is fail:",
+                errors,
+                "This deployment is rolled back, so running nodes do not get its models. Files that were deployed"
+                        + " before it stay deployed, such as this release's channels and events. If you have changed"
+                        + " those, see docs/model-check.md#a-refused-release for the way back: it begins with a"
+                        + " restart of the previous release.");
+    }
+
+    /** Returns the first line of the report. */
+    public String summary() {
+        return summary;
     }
 
     public List<ModelFinding> errors() {
         return errors;
+    }
+
+    /** Returns the last line of the report, which says what stays deployed. */
+    public String note() {
+        return note;
     }
 }

@@ -327,6 +327,7 @@ public final class PubSubEngineConfigurator implements EngineConfigurator {
     /** Listens for an engine's deployments and new event subscriptions; for those once per dispatcher, because engines may share one. */
     private void listenTo(AbstractEngineConfiguration engine) {
         new DeploymentSignal(() -> notifyRuntime(PubSubRuntime::modelsDeployed)).addTo(engine);
+        notifyRuntime(running -> running.guardDeployments(engine));
         FlowableEventDispatcher dispatcher = engine.getEventDispatcher();
         if (runtime != null && dispatcher != null && dispatchers.add(dispatcher)) {
             dispatcher.addEventListener(

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 
@@ -195,6 +196,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     void channelsChanged() {
         channels.refreshSoon();
+    }
+
+    void guardDeployments(AbstractEngineConfiguration engine) {
+        node.modelCheck.guardDeployments(engine);
     }
 
     void modelsDeployed() {

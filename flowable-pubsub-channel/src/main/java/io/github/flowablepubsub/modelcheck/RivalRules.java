@@ -179,7 +179,7 @@ record RivalRules(Deployed deployed) {
                                 : "One message starts both.",
                         "Deploy a last version of " + model.name()
                                 + (model.isCase() ? " without an eventType" : " that has only a plain start event")
-                                + "; its running instances continue. Do not delete its deployment.");
+                                + ", best in the same file; its running instances continue. Do not delete its deployment.");
     }
 
     /** Start events match the same message unless they have different constants for one parameter. */

@@ -18,9 +18,9 @@ final class ModelCheckFailureAnalyzer extends AbstractFailureAnalyzer<ModelCheck
                 .map(entry -> "\n    " + entry)
                 .collect(Collectors.joining());
         return new FailureAnalysis(
-                ModelCheckException.SUMMARY + errors,
+                cause.summary() + errors,
                 "Fix each error. If one is intended, add its entry to flowable.pubsub.model-check.ignore:\n" + entries
-                        + "\n\n" + ModelCheckException.NOTE,
+                        + "\n\n" + cause.note(),
                 cause);
     }
 }

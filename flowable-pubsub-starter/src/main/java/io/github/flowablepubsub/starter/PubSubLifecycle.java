@@ -1,7 +1,10 @@
 package io.github.flowablepubsub.starter;
 
+import io.github.flowablepubsub.deployments.DeploymentGuard;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import java.util.Optional;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -11,18 +14,19 @@ import org.springframework.context.SmartLifecycle;
 final class PubSubLifecycle implements SmartLifecycle {
 
     private final PubSubEngineConfigurator configurator;
+    private final Optional<DeploymentGuard> guard;
 
-    /**
-     * Creates the lifecycle bean.
-     *
-     * @param engine unused; injected so that Spring creates the engine first
-     */
-    PubSubLifecycle(PubSubEngineConfigurator configurator, @SuppressWarnings("unused") ProcessEngine engine) {
+    PubSubLifecycle(PubSubEngineConfigurator configurator, ProcessEngine engine) {
         this.configurator = configurator;
+        var configuration = (ProcessEngineConfigurationImpl) engine.getProcessEngineConfiguration();
+        this.guard = DeploymentGuard.of(configuration);
+        // Spring creates all lifecycle beans before it starts the engines, which then deploy their files.
+        guard.ifPresent(found -> found.beginAutoDeployment(new SpringAutoDeployment(configuration)));
     }
 
     @Override
     public void start() {
+        guard.ifPresent(DeploymentGuard::endAutoDeployment);
         configurator.runtime().start();
     }
 

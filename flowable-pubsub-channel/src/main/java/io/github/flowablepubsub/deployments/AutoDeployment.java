@@ -1,0 +1,15 @@
+package io.github.flowablepubsub.deployments;
+
+import io.github.flowablepubsub.Internal;
+import org.flowable.common.engine.api.repository.EngineDeployment;
+
+/** Describes the files that a framework deploys while the application starts. Flowable commits them in several deployments. */
+@Internal
+public interface AutoDeployment {
+
+    /** Returns whether the framework is making this deployment, and no other follows it. */
+    boolean endsWith(EngineDeployment deployment);
+
+    /** Returns whether the files that are being deployed, or are still to come, have a process or case with this id. */
+    boolean brings(String definitionKey);
+}

@@ -1,0 +1,163 @@
+package io.github.flowablepubsub.deployments;
+
+import com.google.common.collect.Sets;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.deployments.DefinitionReader.Listing;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.Model;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.modelcheck.ModelRules;
+import io.github.flowablepubsub.modelcheck.Problem;
+import io.github.flowablepubsub.store.CloseListener;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.flowable.common.engine.api.repository.EngineDeployment;
+import org.flowable.common.engine.impl.EngineDeployer;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rolls back a deployment of wrong processes or cases, which all running nodes would use as soon as it commits. Serves
+ * the mode {@code FAIL}. Thread safe.
+ *
+ * <p>A later file can resolve most errors, so they refuse only the last part of an {@link AutoDeployment}. A renamed
+ * model refuses any deployment, because each message would start two instances until that file came.
+ */
+@Internal
+public final class DeploymentGuard implements EngineDeployer {
+
+    private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
+
+    private record Start(String tenantId, boolean isCase, String definitionKey, String event) {}
+
+    private final DefinitionReader reader;
+    private final IgnoredFindings ignored;
+
+    private @Nullable AutoDeployment autoDeployment;
+    private @Nullable ModelCheckException refusedAtStart;
+
+    /** Needs a reader of its own: a deployment holds a connection, and must not wait for a check that waits for one. */
+    DeploymentGuard(DefinitionReader reader, IgnoredFindings ignored) {
+        this.reader = reader;
+        this.ignored = ignored;
+    }
+
+    /** Returns the guard of an engine; empty unless the mode is {@code FAIL}. */
+    public static Optional<DeploymentGuard> of(ProcessEngineConfigurationImpl engine) {
+        return engine.getDeploymentManager().getDeployers().stream()
+                .filter(DeploymentGuard.class::isInstance)
+                .map(DeploymentGuard.class::cast)
+                .findFirst();
+    }
+
+    /** Announces the deployments of the application's start. */
+    public synchronized void beginAutoDeployment(AutoDeployment files) {
+        autoDeployment = files;
+    }
+
+    /**
+     * Notes that the application has deployed its files.
+     *
+     * @throws ModelCheckException if some were refused, because Flowable can be configured to only log that
+     */
+    public synchronized void endAutoDeployment() {
+        autoDeployment = null;
+        if (refusedAtStart != null) {
+            throw refusedAtStart;
+        }
+    }
+
+    @Override
+    public void deploy(EngineDeployment deployment, Map<String, Object> settings) {
+        if (!deployment.isNew()) { // the engine only fills its cache
+            return;
+        }
+        // Queries see the new definitions only after the flush, which the commit follows.
+        Listing before = reader.list();
+        Context.getCommandContext().addCloseListener(new CloseListener() {
+            @Override
+            public void afterSessionsFlush(CommandContext context) {
+                check(deployment, before);
+            }
+        });
+    }
+
+    @Override
+    public void undeploy(EngineDeployment deployment, boolean cascade) {}
+
+    private synchronized void check(EngineDeployment deployment, Listing before) {
+        List<ModelFinding> errors;
+        try {
+            errors = reasonsToRefuse(deployment, before, reader.list());
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+            if (e instanceof RuntimeException failure && DatabaseFailures.isDatabasesFault(failure)) {
+                throw failure; // the transaction may be lost
+            }
+            log.warn("Can't check a deployment before it commits, so it is accepted: {}", DatabaseFailures.summary(e));
+            return;
+        }
+        if (!errors.isEmpty()) {
+            ModelCheckException refusal = ModelCheckException.refusedDeployment(errors);
+            refusedAtStart = autoDeployment == null ? null : refusal;
+            throw refusal;
+        }
+    }
+
+    private List<ModelFinding> reasonsToRefuse(EngineDeployment deployment, Listing before, Listing after) {
+        if (!after.usesPubSub()) {
+            return List.of();
+        }
+        if (autoDeployment != null && autoDeployment.endsWith(deployment)) {
+            return errors(after);
+        }
+        Set<Start> starts = starts(after);
+        Set<Start> added = Sets.difference(starts, starts(before));
+        if (added.isEmpty()) {
+            return List.of(); // a model that moves to another file looks obsolete meanwhile, but doubles nothing
+        }
+        return errors(after).stream()
+                .filter(error -> error.code() == ModelFinding.Code.OBSOLETE_START)
+                .filter(error -> starts.stream().anyMatch(old -> isOf(error, old) && isDoubled(old, added)))
+                .filter(error -> autoDeployment == null || !autoDeployment.brings(error.definitionKey()))
+                .toList();
+    }
+
+    private static boolean isOf(ModelFinding error, Start start) {
+        return start.tenantId().equals(error.tenantId())
+                && start.definitionKey().equals(error.definitionKey());
+    }
+
+    private static boolean isDoubled(Start old, Set<Start> added) {
+        return added.stream()
+                .anyMatch(start ->
+                        start.tenantId().equals(old.tenantId()) && start.event().equals(old.event()));
+    }
+
+    /** Leaves out missing files, which the application's own code may still deploy. */
+    private List<ModelFinding> errors(Listing listing) {
+        return ModelRules.check(reader.read(listing)).stream()
+                .filter(problem -> problem.missing() == null)
+                .map(Problem::finding)
+                .filter(finding -> finding.severity() == ModelFinding.Severity.ERROR && !ignored.contains(finding))
+                .toList();
+    }
+
+    private Set<Start> starts(Listing listing) {
+        return reader.models(listing).stream()
+                .flatMap(model -> model.startEvents().stream().map(event -> start(model, event)))
+                .collect(Collectors.toSet());
+    }
+
+    private static Start start(Model model, String event) {
+        return new Start(
+                model.origin().tenantId(), model.isCase(), model.origin().key(), event);
+    }
+}
