@@ -44,6 +44,9 @@ public record ChannelConfig(
         @Property("Conditions that a message must meet; other messages are discarded.")
                 List<FilterCondition> eventFilter,
         @Property("How the event key is found in the body.") @Nullable KeyDetection channelEventKeyDetection,
+        @Property("Pub/Sub attribute that names the tenant; it takes precedence over channelEventTenantIdDetection.")
+                @Nullable
+                String tenantIdAttribute,
         @Property("How the tenant is found.") @Nullable TenantDetection channelEventTenantIdDetection,
         @Property(
                         value = "Format of the body.",
@@ -87,9 +90,14 @@ public record ChannelConfig(
 
     /** An entry of {@code eventFilter}. */
     public record FilterCondition(
-            @Property(value = "JSON pointer, XPath or attribute:NAME that must have a value.", required = true)
-                    String path,
-            @Property(value = "The value must be one of these, compared as text.", text = Property.Text.FREE) @Nullable
+            @Property(
+                            value =
+                                    "JSON pointer, XPath or attribute:NAME that must have a value; a list as in mapping.fields.",
+                            required = true,
+                            oneOrList = true)
+                    List<String> path,
+            @Property(value = "The value, or one of its items, must be one of these texts.", text = Property.Text.FREE)
+                    @Nullable
                     List<String> in) {}
 
     /** Flowable's {@code channelEventKeyDetection} section: how the event key is found. */
@@ -227,6 +235,11 @@ public record ChannelConfig(
 
     public Mapping mapping(String eventKey) {
         return mapping == null ? Mapping.NONE : mapping.of(eventKey);
+    }
+
+    /** Returns whether the channel gives its events a tenant, be it fixed or read from each message. */
+    public boolean hasTenants() {
+        return tenantIdAttribute != null || channelEventTenantIdDetection != null;
     }
 
     public boolean findsTenantInBody() {

@@ -27,6 +27,10 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
         }
         filter();
         check.require(
+                config.tenantIdAttribute() == null || config.pipelineDelegateExpression() == null,
+                "tenantIdAttribute",
+                "has no effect with pipelineDelegateExpression; remove one of them");
+        check.require(
                 !ADDED_FORMATS.contains(format)
                         || (config.deserializerDelegateExpression() == null
                                 && config.pipelineDelegateExpression() == null),
@@ -39,7 +43,8 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
                     key == null || key.location(false) == null,
                     "channelEventKeyDetection",
                     problem + ", or eventKeyAttribute");
-            check.require(!config.findsTenantInBody(), "channelEventTenantIdDetection", problem);
+            check.require(
+                    !config.findsTenantInBody(), "channelEventTenantIdDetection", problem + ", or tenantIdAttribute");
         }
         return schema(format);
     }
@@ -71,12 +76,13 @@ record FormatCheck(PropertyCheck check, ChannelConfig config) {
                 "has no effect with pipelineDelegateExpression; remove one of them");
         for (int i = 0; i < config.eventFilter().size(); i++) {
             String property = "eventFilter." + i + ".path";
-            String path = config.eventFilter().get(i).path();
-            source(property, path);
-            check.require(
-                    config.claimCheckDelegateExpression() == null || path.startsWith(Source.ATTRIBUTE),
-                    property,
-                    "can't look into the body that a claim check fetches; use attribute:NAME");
+            for (String path : config.eventFilter().get(i).path()) {
+                source(property, path);
+                check.require(
+                        config.claimCheckDelegateExpression() == null || path.startsWith(Source.ATTRIBUTE),
+                        property,
+                        "can't look into the body that a claim check fetches; use attribute:NAME");
+            }
         }
     }
 

@@ -41,6 +41,16 @@ public record MappingSettings(
                 union(required, event.required));
     }
 
+    /**
+     * Returns whether paths for an event's field belong under {@code events.KEY}. Shared paths have no effect if the event
+     * has its own. New shared paths would also replace the root of every other event.
+     */
+    public boolean needsOwnPaths(String eventKey, String field) {
+        MappingSettings own = events.get(eventKey);
+        return (own != null && own.fields.containsKey(field))
+                || (!fields.containsKey(field) && events.values().stream().anyMatch(event -> event.root != null));
+    }
+
     private static Set<String> union(List<String> shared, List<String> own) {
         Set<String> all = new LinkedHashSet<>(shared);
         all.addAll(own);

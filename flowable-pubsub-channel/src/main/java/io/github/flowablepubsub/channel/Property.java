@@ -21,6 +21,9 @@ import java.lang.annotation.Target;
     /** Whether the property must be set when its section is present. */
     boolean required() default false;
 
+    /** Whether a single text may stand for a list of one. */
+    boolean oneOrList() default false;
+
     /**
      * The allowed values; one that ends in {@code :NAME} accepts any name there. If empty, the property's type decides.
      */

@@ -214,6 +214,8 @@ final class PropertyCheck {
         } else if (type == Map.class) {
             Class<?> values = elementType(property);
             return isSection(values) ? events(path, value, values) : texts(path, value, property);
+        } else if (rules(property).oneOrList()) {
+            return oneOrList(path, value, property);
         } else if (type == List.class) {
             Class<?> elements = elementType(property);
             return isSection(elements) ? sections(path, value, elements) : list(path, value, property);

@@ -30,7 +30,7 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         Map<Source, Object> values = new LinkedHashMap<>();
         channel.eventFilter().stream()
                 .filter(condition -> condition.in() == null)
-                .forEach(condition -> values.put(Source.of(condition.path()), "text"));
+                .forEach(condition -> values.put(Source.of(condition.path().get(0)), "text"));
         Mapping mapping = channel.mapping(key);
         for (EventPayload field : event.model().getPayload()) {
             if (!field.isFullPayload() && !channel.isMetadata(field.getName())) {
@@ -39,7 +39,7 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         }
         for (ChannelConfig.FilterCondition condition : channel.eventFilter()) {
             if (condition.in() != null) {
-                values.put(Source.of(condition.path()), condition.in().get(0));
+                values.put(Source.of(condition.path().get(0)), condition.in().get(0));
             }
         }
         ChannelConfig.KeyDetection detection = channel.channelEventKeyDetection();
@@ -50,7 +50,10 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
         }
         ChannelConfig.TenantDetection tenant = channel.channelEventTenantIdDetection();
         String tenantPath = tenant == null ? null : xml ? tenant.xPathExpression() : tenant.jsonPointerExpression();
-        if (tenantPath != null && !event.origin().tenantId().isEmpty()) {
+        if (channel.tenantIdAttribute() != null) {
+            String tenantId = event.origin().tenantId();
+            values.put(new Source(channel.tenantIdAttribute(), null), tenantId.isEmpty() ? "TENANT" : tenantId);
+        } else if (tenantPath != null && !event.origin().tenantId().isEmpty()) {
             values.put(Source.of(tenantPath), event.origin().tenantId());
         }
 

@@ -107,7 +107,7 @@ record Expectation(
     /** Returns whether a channel's messages can reach the instances of a tenant. */
     static boolean reaches(RegisteredChannel channel, String tenant) {
         String own = channel.id().tenantId();
-        return own.isEmpty() || own.equals(tenant) || channel.config().channelEventTenantIdDetection() != null;
+        return own.isEmpty() || own.equals(tenant) || channel.config().hasTenants();
     }
 
     private static boolean serves(RegisteredChannel channel, WaitPoint point) {

@@ -101,11 +101,11 @@ public sealed interface ChannelFile {
         @Nullable
         String fixedTenant() {
             ChannelConfig.TenantDetection detection = config().channelEventTenantIdDetection();
-            return detection == null ? null : detection.fixedValue();
+            return detection == null || config().tenantIdAttribute() != null ? null : detection.fixedValue();
         }
 
         boolean detectsTenant() {
-            return config().channelEventTenantIdDetection() != null && fixedTenant() == null;
+            return config().hasTenants() && fixedTenant() == null;
         }
 
         boolean allowsSeveralReceivers(String eventKey) {

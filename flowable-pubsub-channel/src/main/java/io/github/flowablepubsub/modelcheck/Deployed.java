@@ -175,7 +175,7 @@ public final class Deployed {
     /** Returns the inbound Pub/Sub channels that are meant for a model's tenant. */
     Stream<Inbound> inboundFor(Model model) {
         return channels(Inbound.class)
-                .filter(channel -> channel.config().channelEventTenantIdDetection() != null
+                .filter(channel -> channel.config().hasTenants()
                         ? reaches(channel, model)
                         : isSharedWith(channel.origin(), model));
     }

@@ -14,10 +14,10 @@ import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.reading.FieldTypes;
-import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +74,7 @@ record OptionRules(Deployed deployed, Inbound channel) {
         }
         pointers().forEach((option, pointer) -> pointer(option, pointer).ifPresent(problems::add));
         filterNotInSchema().forEach(problems::add);
+        problems.addAll(wildcards());
         return problems.stream();
     }
 
@@ -188,25 +189,60 @@ record OptionRules(Deployed deployed, Inbound channel) {
                         "schema",
                         "The schema has no value for field " + field + " of event " + event.key() + ".",
                         "The field is always null.",
-                        "Name the field as the schema does, or set mapping.fields." + field + "."));
+                        "Name the field as the schema does, or set " + pathsOption(event.key(), field) + "."));
     }
 
-    /** Reports the paths of {@code eventFilter} for which the schema has no place. */
-    private Stream<Problem> filterNotInSchema() {
+    private String pathsOption(String eventKey, String field) {
+        MappingSettings mapping = channel.config().mapping();
+        boolean ofEvent = mapping != null && mapping.needsOwnPaths(eventKey, field);
+        return "mapping." + (ofEvent ? "events." + eventKey + "." : "") + "fields." + field;
+    }
+
+    /** Reports the conditions of {@code eventFilter} for whose paths the schema has no place. */
+    private List<Problem> filterNotInSchema() {
         SchemaDecoder schema = channel.registered().schema();
-        if (schema == null) {
-            return Stream.empty();
-        }
-        return pointers().entries().stream()
-                .filter(pointer -> pointer.getKey().startsWith(FILTER))
-                .filter(pointer -> pointer(pointer.getKey(), pointer.getValue()).isEmpty())
-                .filter(pointer -> Stream.concat(Stream.of(schema), schema.events().values().stream())
-                        .noneMatch(type -> type.canFill(Mapping.NONE, pointer.getValue())))
-                .map(pointer -> problem(
-                        pointer.getKey(),
-                        "The schema has no value at " + pointer.getValue() + ".",
+        List<Problem> problems = new ArrayList<>();
+        conditions().forEach((option, condition) -> {
+            if (schema != null
+                    && condition.path().stream()
+                            .allMatch(path -> path.startsWith("/")
+                                    && !JSON_PATH_STEP.matcher(path).find()
+                                    && !schema.anyTypeHas(path))) {
+                problems.add(problem(
+                        option + ".path",
+                        "The schema has no value at " + String.join(" or ", condition.path()) + ".",
                         DISCARDS_ALL,
                         "Write the path with the schema's names, from the top of the body."));
+            }
+        });
+        return problems;
+    }
+
+    /** Hints at values of {@code in} that look like patterns. They may also be meant literally. */
+    private List<Problem> wildcards() {
+        List<Problem> problems = new ArrayList<>();
+        conditions().forEach((option, condition) -> Stream.ofNullable(condition.in())
+                .flatMap(List::stream)
+                .filter(value -> value.contains("*"))
+                .findFirst()
+                .ifPresent(value -> problems.add(hint(
+                        option + ".in",
+                        "The filter has no wildcards, so " + value + " matches only this very text.",
+                        "If it is meant as a pattern, the filter discards the messages that it should pass.",
+                        "List each value, or remove the condition and check the value in the process."))));
+        return problems;
+    }
+
+    /** Returns the conditions of {@code eventFilter} by option. */
+    private Map<String, ChannelConfig.FilterCondition> conditions() {
+        Map<String, ChannelConfig.FilterCondition> conditions = new LinkedHashMap<>();
+        channel.config().eventFilter().forEach(condition -> conditions.put(FILTER + conditions.size(), condition));
+        return conditions;
+    }
+
+    private boolean isOnlyPathOfCondition(String option) {
+        ChannelConfig.FilterCondition condition = conditions().get(option.replace(".path", ""));
+        return condition != null && condition.path().size() == 1;
     }
 
     /** The application's own extractor may read a field of a custom type from anywhere. */
@@ -236,9 +272,9 @@ record OptionRules(Deployed deployed, Inbound channel) {
                     "channelEventTenantIdDetection.jsonPointerExpression",
                     config.channelEventTenantIdDetection().jsonPointerExpression());
         }
-        for (int i = 0; i < config.eventFilter().size(); i++) {
-            add(pointers, FILTER + i + ".path", config.eventFilter().get(i).path());
-        }
+        conditions()
+                .forEach(
+                        (option, condition) -> condition.path().forEach(path -> add(pointers, option + ".path", path)));
         if (config.mapping() != null) {
             add(pointers, "mapping", config.mapping());
         }
@@ -275,7 +311,7 @@ record OptionRules(Deployed deployed, Inbound channel) {
                         : problem(
                                 option,
                                 problem,
-                                option.startsWith(FILTER) ? DISCARDS_ALL : "The option finds nothing.",
+                                isOnlyPathOfCondition(option) ? DISCARDS_ALL : "The option finds nothing.",
                                 fix));
     }
 

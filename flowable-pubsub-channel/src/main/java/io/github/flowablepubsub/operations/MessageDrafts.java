@@ -95,7 +95,7 @@ record MessageDrafts(EventDefinitions definitions) {
                         config.eventTransformerDelegateExpression(),
                         config.claimCheckDelegateExpression(),
                         key == null || config.eventKeyAttribute() != null ? null : key.delegateExpression(),
-                        tenant == null ? null : tenant.delegateExpression())
+                        tenant == null || config.tenantIdAttribute() != null ? null : tenant.delegateExpression())
                 .anyMatch(Objects::nonNull);
         if (hasBean) {
             return "Channel " + channel.id() + " reads its messages with a bean of the application";
@@ -134,9 +134,9 @@ record MessageDrafts(EventDefinitions definitions) {
     /** Writes what {@code eventFilter} asks for, outer paths first. The values of fields replace it. */
     private static void meetFilter(JsonMessageWriter message, ChannelConfig config) {
         config.eventFilter().stream()
-                .sorted(Comparator.comparing(ChannelConfig.FilterCondition::path))
+                .sorted(Comparator.comparing(condition -> condition.path().get(0)))
                 .forEach(condition -> message.text(
-                        Source.of(condition.path()),
+                        Source.of(condition.path().get(0)),
                         condition.in() == null ? "" : condition.in().get(0)));
     }
 
@@ -151,6 +151,9 @@ record MessageDrafts(EventDefinitions definitions) {
         String attribute = config.eventKeyAttribute();
         if (attribute != null && (inBody == null || message.attributes().containsKey(attribute))) {
             message.attribute(attribute, event);
+        }
+        if (config.tenantIdAttribute() != null) {
+            message.attribute(config.tenantIdAttribute(), tenant);
         }
         var detection = config.channelEventTenantIdDetection();
         if (detection != null && detection.jsonPointerExpression() != null) {

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import com.google.common.base.Joiner;
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -17,12 +18,15 @@ import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -36,8 +40,8 @@ final class ChannelWarnings {
     private static final String NOT_DEDUPLICATED = "is not deduplicated";
     private static final int MAX_SHAPES = 1000;
 
-    /** The names that messages of an event have beside its fields. */
-    private record Shape(String definition, long otherNames) {}
+    /** The names that messages have beside those that an event definition or a filter condition reads. */
+    private record Shape(String reader, long otherNames) {}
 
     final ProtobufChecks protobuf;
 
@@ -59,6 +63,13 @@ final class ChannelWarnings {
     private final LoadingCache<Shape, Set<String>> searched = CacheBuilder.newBuilder()
             .maximumSize(MAX_SHAPES)
             .build(CacheLoader.from(() -> ConcurrentHashMap.newKeySet()));
+
+    /** What the search for the absent paths of a filter condition has found in a message of each shape. */
+    private final Cache<Shape, Optional<String>> besideCondition =
+            CacheBuilder.newBuilder().maximumSize(MAX_SHAPES).build();
+
+    private final LogLimit<String> filterHints = LogLimit.once();
+    private final LogLimit<String> partlyRead = LogLimit.once();
 
     private ChannelWarnings(Logger log, ProtobufChecks protobuf, Consumer<String> collector) {
         this.log = log;
@@ -166,6 +177,34 @@ final class ChannelWarnings {
                                 hint.text());
                     }
                 });
+    }
+
+    /** Returns the result of a search for a condition's absent paths. It runs once for all messages with the same names. */
+    @Nullable
+    String searchOnce(String condition, long names, Supplier<@Nullable String> search) {
+        Shape shape = new Shape(condition, names);
+        Optional<String> found = besideCondition.getIfPresent(shape);
+        if (found == null) { // searches without the cache's lock, because it may wait for a database connection
+            found = Optional.ofNullable(search.get());
+            besideCondition.put(shape, found);
+        }
+        return found.orElse(null);
+    }
+
+    void filteredInDoubt(RegisteredChannel channel, Incoming message, String condition, String hint) {
+        if (filterHints.allows(condition)) {
+            warnOnce(
+                    channel,
+                    message,
+                    "was discarded by eventFilter",
+                    hint + ". To retry such messages, see docs/operations.md#filtered-messages");
+        }
+    }
+
+    void unreadItems(RegisteredChannel channel, EventDefinitions.Known event, Incoming message, String hint) {
+        if (partlyRead.allows(event.id())) {
+            warnOnce(channel, message, "is read only in part", hint);
+        }
     }
 
     void suspectValues(RegisteredChannel channel, Incoming message, Map<String, String> hints) {

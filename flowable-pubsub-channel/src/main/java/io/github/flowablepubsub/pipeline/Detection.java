@@ -52,7 +52,9 @@ record Detection(
             sources.add(new Source(null, ofKey));
         }
         String ofTenant = tenantPath();
-        if (ofTenant != null) {
+        if (namedTenant() != null) {
+            sources.add(new Source(config.tenantIdAttribute(), null));
+        } else if (ofTenant != null) {
             sources.add(new Source(null, Location.at(ofTenant)));
         }
         return sources;
@@ -60,7 +62,12 @@ record Detection(
 
     /** Returns those of the {@link #sources} that are in the body. */
     List<Location> locations() {
-        return sources().stream().map(Source::location).filter(Objects::nonNull).toList();
+        return Source.locations(sources());
+    }
+
+    boolean asksBeanForKey() {
+        KeyDetection detection = config.channelEventKeyDetection();
+        return detection != null && detection.delegateExpression() != null;
     }
 
     boolean asksBeanForTenant() {
@@ -150,12 +157,35 @@ record Detection(
 
     @Nullable
     String tenantId() {
-        String tenantId = detectTenant();
-        if (Strings.isNullOrEmpty(tenantId) && config.findsTenantInBody()) {
+        String named = namedTenant();
+        String tenantId = named == null ? detectTenant() : named;
+        if (Strings.isNullOrEmpty(tenantId) && (config.findsTenantInBody() || config.tenantIdAttribute() != null)) {
             throw new UnreadableException(
-                    "No tenant was found; without one, all tenants would get the message. Fix the publisher or channelEventTenantIdDetection");
+                    "No tenant was found; without one, all tenants would get the message. Fix the publisher or "
+                            + tenantSources());
+        } else if (named != null && !Keys.column(named).equals(named)) {
+            throw new UnreadableException("The tenant of the message has " + named.length()
+                    + " characters, or ones that no tenant id can have; check " + tenantSources());
         }
         return tenantId;
+    }
+
+    /** Returns the value of {@code tenantIdAttribute}; null if the channel names none, or the message lacks it. */
+    private @Nullable String namedTenant() {
+        Object named =
+                config.tenantIdAttribute() == null ? null : message.getHeaders().get(config.tenantIdAttribute());
+        return named == null ? null : named.toString().strip();
+    }
+
+    private String tenantSources() {
+        List<String> sources = new ArrayList<>();
+        if (config.tenantIdAttribute() != null) {
+            sources.add("tenantIdAttribute (" + config.tenantIdAttribute() + ", case-sensitive)");
+        }
+        if (config.channelEventTenantIdDetection() != null) {
+            sources.add("channelEventTenantIdDetection");
+        }
+        return String.join(" or ", sources);
     }
 
     private @Nullable String detectTenant() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.eventregistry.api.EventDefinition;
 import org.flowable.eventregistry.api.EventDefinitionQuery;
@@ -58,6 +59,11 @@ public final class EventDefinitions {
     public @Nullable EventModel modelOf(EventInstance event) {
         Known known = find(event.getEventKey(), event.getTenantId());
         return known == null ? null : known.model();
+    }
+
+    /** Returns the definitions that this node has used, without a query. */
+    Stream<EventModel> inUse() {
+        return answers.values().stream().map(answer -> answer.known().model());
     }
 
     /** Invalidates the cache, so that each definition is queried again on its next use. */

@@ -126,8 +126,7 @@ public final class KeyReader {
         }
         boolean beanMaySetIt =
                 channel.eventTransformerDelegateExpression() != null || channel.pipelineDelegateExpression() != null;
-        return !beanMaySetIt
-                && (reading instanceof ReadResult.UnknownEvent || channel.channelEventTenantIdDetection() == null);
+        return !beanMaySetIt && (reading instanceof ReadResult.UnknownEvent || !channel.hasTenants());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.pipeline;
 
-import com.google.common.base.Joiner;
+import static io.github.flowablepubsub.pipeline.ReadFailures.ifReadable;
+
 import com.google.common.base.Strings;
-import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.channel.DelegateExpressions;
@@ -12,13 +12,11 @@ import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.Body;
 import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.Decoder;
-import io.github.flowablepubsub.reading.EventFilter;
 import io.github.flowablepubsub.reading.FieldHint;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.reading.FlowableJson;
 import io.github.flowablepubsub.reading.JsonVariables;
 import io.github.flowablepubsub.reading.Limits;
-import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.reading.SchemaDecoder;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.flowable.eventregistry.api.EventRegistryEvent;
 import org.flowable.eventregistry.api.InboundEventFilter;
 import org.flowable.eventregistry.api.runtime.EventInstance;
@@ -95,7 +92,7 @@ final class MessageReading {
                         filter && !config.eventFilter().isEmpty(),
                         config.eventFilterDelegateExpression() == null ? null : retained);
             }
-            return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), null);
+            return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), null, null);
         } catch (RuntimeException | StackOverflowError e) {
             ReadResult.Unreadable unreadable = ReadFailures.unreadable(e);
             return accepted ? withKeys(unreadable) : unreadable;
@@ -111,7 +108,8 @@ final class MessageReading {
         accepted = !filter && retained == null;
         String named = Detection.keyWithoutBody(config, message.attributes());
         Detection detection = open(named);
-        String failed = filter ? applyFilter(detection, named) : null;
+        String failed =
+                filter ? new FilterStep(channel, definitions, warn, message, detection).failedCondition(named) : null;
         if (failed != null) {
             return new ReadResult.Filtered(failed);
         }
@@ -142,23 +140,6 @@ final class MessageReading {
         return readEvent(detection, definition, tenantId);
     }
 
-    /** Returns the condition of {@code eventFilter} that the message fails; null if it passes. */
-    private @Nullable String applyFilter(Detection detection, @Nullable String namedEvent) {
-        List<EventFilter.Condition> conditions = config.eventFilter().stream()
-                .map(condition -> new EventFilter.Condition(condition.path(), condition.in()))
-                .toList();
-        // What is read next shares the filter's pass over the body: the event key and the tenant, or else the fields.
-        List<Location> next = detection.locations();
-        if (next.isEmpty() && namedEvent != null && !detection.asksBeanForTenant()) {
-            next = ifReadable(() -> definitions.find(namedEvent, detection.tenantId())).stream()
-                    .flatMap(definition -> definition.model().getPayload().stream())
-                    .flatMap(field -> config.mapping(namedEvent).locations(field).stream())
-                    .toList();
-        }
-        return new EventFilter(conditions, detection.body(), message.attributes())
-                .rejection(detection.isBinaryModeOfEnvelope(), next);
-    }
-
     private boolean isRetainedByBean(Detection detection, String eventKey) {
         detection.body().validate();
         @SuppressWarnings("unchecked")
@@ -176,14 +157,23 @@ final class MessageReading {
         }
         Predicate<EventPayload> expected = this::isExpected;
         boolean filledByBean = isFilledByBean(fields);
+        String unread = filledByBean ? null : fields.unreadItems(expected);
         Map<String, FieldHint> missing = filledByBean ? Map.of() : fields.diagnose(expected);
         fields.checkRequired(expected);
         Map<String, String> suspect = fields.suspectValues();
         warn.missingFields(channel, definition, message.messageId(), missing);
         warn.suspectValues(channel, message, suspect);
-        String hint = Strings.emptyToNull(Joiner.on(". ").join(Iterables.concat(missing.values(), suspect.values())));
+        List<String> hints =
+                new ArrayList<>(missing.values().stream().map(FieldHint::text).toList());
+        hints.addAll(suspect.values());
+        if (unread != null) {
+            warn.unreadItems(channel, definition, message, unread);
+            hints.add(unread);
+        }
+        String hint = Strings.emptyToNull(String.join(". ", hints));
 
-        ReadResult reading = events(pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId)), hint);
+        ReadResult reading =
+                events(pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId)), hint, unread);
         if (reading instanceof ReadResult.Events read) {
             warn.checkOptions(channel, definition, read.events().get(0));
             warn.emptyFields(channel, message, fields, expected.and(config.mapping(key)::names), reading);
@@ -255,7 +245,13 @@ final class MessageReading {
         boolean extractors = channelExtractor || (hasEngineExtractor() && source.format() != BodyFormat.RAW);
         Predicate<EventPayload> readHere =
                 field -> !extractors || mapping.moves(field) || FieldTypes.isStandard(field.getType());
-        PayloadReader fields = new PayloadReader(event, mapping, source.sources(), source.body(), message.attributes());
+        PayloadReader fields = new PayloadReader(
+                event,
+                mapping,
+                new SectionsInEffect(config, event.getKey(), definitions),
+                source.sources(),
+                source.body(),
+                message.attributes());
         fields.readHeaders(readHere);
         fields.read(
                 channelExtractor ? mapping::moves : readHere,
@@ -297,7 +293,7 @@ final class MessageReading {
         return !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter());
     }
 
-    private ReadResult events(Collection<EventRegistryEvent> events, @Nullable String hint) {
+    private ReadResult events(Collection<EventRegistryEvent> events, @Nullable String hint, @Nullable String note) {
         if (events.isEmpty()) {
             return new ReadResult.Filtered();
         }
@@ -307,7 +303,8 @@ final class MessageReading {
                 events.stream()
                         .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
                         .toList(),
-                hint);
+                hint,
+                note);
     }
 
     /** Adds whatever of event, tenant and keys can be read, so that the message is found and ordered with its key. */
@@ -377,14 +374,5 @@ final class MessageReading {
             }
         }
         return Optional.empty();
-    }
-
-    /** Runs a step whose failure is either known already, or reported when the step is really due. */
-    private static <T> Optional<T> ifReadable(Supplier<@Nullable T> step) {
-        try {
-            return Optional.ofNullable(step.get());
-        } catch (RuntimeException | StackOverflowError e) {
-            return Optional.empty();
-        }
     }
 }

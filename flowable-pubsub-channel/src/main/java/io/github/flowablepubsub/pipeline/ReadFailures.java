@@ -7,7 +7,10 @@ import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Separates failures caused by a message's content from those of the JVM, the class path or the infrastructure. */
 final class ReadFailures {
@@ -16,6 +19,15 @@ final class ReadFailures {
     private static final int MAX_TEXT = 900;
 
     private ReadFailures() {}
+
+    /** Runs a step whose failure is either known already, or reported when the step is really due. */
+    static <T> Optional<T> ifReadable(Supplier<@Nullable T> step) {
+        try {
+            return Optional.ofNullable(step.get());
+        } catch (RuntimeException | StackOverflowError e) {
+            return Optional.empty();
+        }
+    }
 
     /** Describes the failure, or throws it if the JVM, the class path, the database or the schema service caused it. */
     static ReadResult.Unreadable unreadable(Throwable failure) {

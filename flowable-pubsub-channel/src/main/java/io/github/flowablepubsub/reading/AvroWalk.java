@@ -115,7 +115,9 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
                                 + String.join(" or ", fields.unknown())
                                 + " is another name for it, add that to its aliases");
             }
+            visitor.beginDefault();
             defaultValue(field);
+            visitor.endDefault();
         }
         visitor.end();
     }

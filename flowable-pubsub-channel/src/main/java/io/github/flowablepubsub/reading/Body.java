@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 
@@ -79,13 +80,33 @@ public abstract class Body {
         return Map.of();
     }
 
-    /** Looks up several locations in one pass, so that later requests for any of them need no pass of their own. */
-    void prefetch(Collection<Location> locations) {
+    /**
+     * Looks up several locations in one pass, so that later requests for any of them need no pass of their own.
+     *
+     * @return those that exist; none if a value can't be read
+     */
+    Set<Location> prefetch(Collection<Location> locations) {
         try {
-            find(locations);
+            return find(locations).keySet();
         } catch (UnreadableException e) {
-            // It is thrown again if the value that causes it is really needed.
+            return Set.of(); // it is thrown again if the value that causes it is really needed
         }
+    }
+
+    /** Returns whether a path selects one of several items by its position. */
+    boolean selectsOneOfSeveral(String path) {
+        return false;
+    }
+
+    /**
+     * Describes the part of the body to which an absent location can't apply, such as an array where it has a name.
+     * Returns null if the body merely lacks the location.
+     *
+     * @param root the path under which the channel reads fields
+     */
+    @Nullable
+    String obstacle(Location absent, String root) {
+        return null;
     }
 
     /**

@@ -3,73 +3,185 @@ package io.github.flowablepubsub.reading;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a channel's {@code eventFilter} to one message. */
 @Internal
-public record EventFilter(List<Condition> conditions, Body body, Map<String, String> attributes) {
+public final class EventFilter {
 
     /**
      * What a message must have.
      *
-     * @param path a {@linkplain Source#of path} that must have a value
-     * @param in the texts of which the value must be one; null for any value
+     * @param option names the condition in the channel file, such as {@code eventFilter.0}
+     * @param paths the {@linkplain Source#of paths} that are tried in order; one must have a value
+     * @param in the texts of which the value, or one of its items, must be one; null for any value
      */
-    public record Condition(String path, @Nullable List<String> in) {}
+    public record Condition(String option, List<String> paths, @Nullable List<String> in) {}
 
     /**
-     * Returns the first condition that the message fails, in words and without its value; null if it meets all.
+     * A condition that the message fails.
+     *
+     * @param text how it fails, without its value
+     * @param absent whether the message has none of the condition's paths
+     * @param doubt why the value may not be what the publisher means; mostly null
+     */
+    public record Rejection(Condition condition, String text, boolean absent, @Nullable String doubt) {}
+
+    private final List<Condition> conditions;
+    private final Body body;
+    private final Map<String, String> attributes;
+    private final boolean binaryMode;
+
+    /** A hash of the names that the pass over the body has seen. */
+    private long namesInBody;
+
+    /**
+     * Creates a filter that has not read anything yet.
      *
      * @param binaryMode whether the paths are those of a CloudEvents envelope, and the message is in binary mode
-     * @param next what will be read if the message passes, which is looked up in the same pass
-     * @throws UnreadableException if the message would be filtered, but its body can't be parsed
      */
-    public @Nullable String rejection(boolean binaryMode, Collection<Location> next) {
-        Function<Condition, List<Source>> sources = condition ->
-                binaryMode ? CloudEvents.inBinaryMode(condition.path()) : List.of(Source.of(condition.path()));
-        Map<Location, Value> inBody = find(
-                conditions.stream()
-                        .flatMap(condition -> sources.apply(condition).stream())
-                        .map(Source::location)
-                        .filter(Objects::nonNull)
-                        .toList(),
-                next);
+    public EventFilter(List<Condition> conditions, Body body, Map<String, String> attributes, boolean binaryMode) {
+        this.conditions = conditions;
+        this.body = body;
+        this.attributes = attributes;
+        this.binaryMode = binaryMode;
+    }
+
+    /**
+     * Returns the first condition that the message fails; null if it meets all.
+     *
+     * @param root the path under which the channel reads fields
+     * @param next what will be read if the message passes, which is looked up in the same pass
+     * @throws UnreadableException if the body can't be parsed, or if a condition can't apply to it and no other one fails
+     */
+    public @Nullable Rejection rejection(String root, Collection<Location> next) {
+        Lookup lookup = lookUp(next);
+        List<String> undecided = new ArrayList<>();
         for (Condition condition : conditions) {
-            Value value = sources.apply(condition).stream()
-                    .map(source -> source.value(attributes, inBody))
-                    .filter(found -> found != null && found.kind() != Kind.NULL)
-                    .findFirst()
-                    .orElse(null);
-            if (value == null || !isIn(value, condition.in())) {
-                body.validate();
-                return condition.path() + (value == null ? " has no value" : " is none of " + condition.in());
+            Lookup.Found found = lookup.first(sources(condition));
+            String failure = failure(condition, found == null ? null : found.value());
+            if (failure == null) {
+                continue;
             }
+            body.validate();
+            String paths = String.join(" or ", condition.paths());
+            String obstacle = found == null ? obstacle(condition, root) : obstacle(found.value());
+            if (obstacle == null) {
+                String doubt =
+                        found == null ? null : body.doubts.get(found.source().location());
+                return new Rejection(condition, paths + " " + failure, found == null, doubt);
+            }
+            undecided.add("The filter can't check " + paths + ", because " + obstacle + "; fix the publisher or "
+                    + condition.option() + ".path");
+        }
+        if (!undecided.isEmpty()) {
+            throw new UnreadableException(undecided.get(0) + ". If the message is a batch: " + MappingAdvice.SPLIT);
         }
         return null;
     }
 
-    private Map<Location, Value> find(List<Location> locations, Collection<Location> next) {
-        if (locations.isEmpty()) {
-            return Map.of();
-        } else if (!body.hasPaths()) {
-            throw new UnreadableException("eventFilter can't look into what the deserializer returns; return a JSON or"
-                    + " XML tree, or filter by attribute:NAME");
+    private Lookup lookUp(Collection<Location> next) {
+        List<Source> places = allSources();
+        List<Location> locations = new ArrayList<>(Source.locations(places));
+        if (!locations.isEmpty()) {
+            if (!body.hasPaths()) {
+                throw new UnreadableException(
+                        "eventFilter can't look into what the deserializer returns; return a JSON or"
+                                + " XML tree, or filter by attribute:NAME");
+            }
+            locations.addAll(next);
+            namesInBody = body.prefetch(locations).hashCode() + body.otherNames();
         }
-        List<Location> all = new ArrayList<>(locations);
-        all.addAll(next);
-        body.prefetch(all);
-        return body.find(locations);
+        return Lookup.of(places, body, attributes);
     }
 
-    private static boolean isIn(Value value, @Nullable List<String> texts) {
-        String text = value.text();
-        // The whitespace around the text of an XML element is usually indentation.
-        return texts == null
-                || (text != null
-                        && (texts.contains(text) || (value.kind() == Kind.XML_TEXT && texts.contains(text.strip()))));
+    private List<Source> allSources() {
+        return conditions.stream()
+                .flatMap(condition -> sources(condition).stream())
+                .toList();
+    }
+
+    private List<Source> sources(Condition condition) {
+        Set<String> sought = condition.in() == null ? Set.of() : Set.copyOf(condition.in());
+        return condition.paths().stream()
+                .flatMap(path -> sources(path).stream())
+                .map(source -> source.seeking(sought))
+                .toList();
+    }
+
+    /** Returns where the message may have what a path means, the proper place first. */
+    private List<Source> sources(String path) {
+        return binaryMode ? CloudEvents.inBinaryMode(path) : List.of(Source.of(path));
+    }
+
+    private static @Nullable String failure(Condition condition, @Nullable Value value) {
+        if (value == null || value.kind() == Kind.NULL) {
+            return "has no value";
+        } else if (condition.in() == null) {
+            return value.origin() == Value.Origin.FALSE_XPATH ? "is false" : null;
+        }
+        return value.among(condition.in()).isEmpty() ? "is none of " + condition.in() : null;
+    }
+
+    /** Describes why none of a condition's paths into the body can apply to it; null if one can. */
+    private @Nullable String obstacle(Condition condition, String root) {
+        List<Source> proper =
+                condition.paths().stream().map(path -> sources(path).get(0)).toList();
+        String obstacle = null;
+        for (Location location : Source.locations(proper)) {
+            obstacle = body.obstacle(location, root);
+            if (obstacle == null) {
+                return null;
+            }
+        }
+        return obstacle;
+    }
+
+    /** Describes why a value can't be compared with a text; null if it can. */
+    private static @Nullable String obstacle(Value value) {
+        if (value.items() != null) {
+            return value.items().hasStructures() ? "its items are not single values" : null;
+        }
+        return value.isStructure() ? "it has " + value.kind().description : null;
+    }
+
+    /** Returns a hash of the rejected message's names. Messages with the same one get the same {@link #explainRenamed}. */
+    public long names() {
+        return namesInBody + attributes.keySet().stream().mapToLong(Body::hash).sum();
+    }
+
+    /**
+     * Describes a similar name in the place of a condition's absent paths; null if there is none. Takes a pass over the body.
+     *
+     * @param readElsewhere the places of each other value that the channel reads
+     */
+    public @Nullable String explainRenamed(Condition absent, List<List<Source>> readElsewhere) {
+        List<Source> expected = sources(absent);
+        Set<String> own = normalized(absent.paths().stream().map(Source::of).toList());
+        List<Source> read = new ArrayList<>(allSources());
+        // A field that is the condition's own value may have been given the new name already.
+        readElsewhere.stream()
+                .filter(places -> Collections.disjoint(own, normalized(places)))
+                .forEach(read::addAll);
+        SimilarPlaces.Place place = new SimilarPlaces(
+                        new FieldSearch(List.of(), Set.of()), read, body, attributes.keySet())
+                .beside(expected, false);
+        if (place == null) {
+            return null;
+        }
+        String path = binaryMode ? CloudEvents.inEnvelope(place.path()) : place.path();
+        return place.existing() + " exists. If that is its new name, set "
+                + SimilarPlaces.proposal(absent.option() + ".path", absent.paths(), path);
+    }
+
+    private Set<String> normalized(List<Source> places) {
+        return places.stream()
+                .map(place -> SimilarNames.normalize(place.path(body instanceof XmlBody)))
+                .collect(Collectors.toSet());
     }
 }

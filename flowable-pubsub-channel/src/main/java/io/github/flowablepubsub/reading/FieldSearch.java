@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ final class FieldSearch {
     private final Set<String> declared;
     private final List<String> path = new ArrayList<>();
     private final Map<String, List<String>> found = new HashMap<>();
+
+    /** The keys of {@link #found} whose path leads through an array, or occurs more than once. */
+    private final Set<String> inList = new HashSet<>();
+
+    private long size;
 
     /** The names of the members at each beginning of the expected paths. */
     private final Map<PathTree, Set<String>> members = new HashMap<>();
@@ -74,11 +80,16 @@ final class FieldSearch {
         }
         matching.push(matching.isEmpty() ? List.of(expected) : PathTree.descend(parents, name));
         path.add(name == null ? "*" : name);
+        size++;
         String key = name == null ? "" : SimilarNames.normalize(name);
         if (wanted.contains(key)) {
             List<String> earlier = found.get(key);
             if (earlier == null || earlier.size() > path.size()) {
                 found.put(key, List.copyOf(path));
+                inList.remove(key);
+            }
+            if (path.equals(earlier) || (path.equals(found.get(key)) && path.lastIndexOf("*") > 0)) {
+                inList.add(key);
             }
         }
     }
@@ -144,6 +155,16 @@ final class FieldSearch {
     void leave() {
         path.remove(path.size() - 1);
         matching.pop();
+    }
+
+    /** Returns how many members and items the body has. */
+    long size() {
+        return size;
+    }
+
+    /** Returns whether {@link #pathOf} leads into the items of an array or into repeated elements. */
+    boolean isInList(String field) {
+        return inList.contains(SimilarNames.normalize(field));
     }
 
     /** Returns the shortest path to a member whose name resembles the field's; null if there is none. */

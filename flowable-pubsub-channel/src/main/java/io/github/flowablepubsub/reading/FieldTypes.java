@@ -65,6 +65,15 @@ public final class FieldTypes {
                 + " type in event " + eventKey);
     }
 
+    /** Returns whether a value can be read into a field. An application's own type may accept anything. */
+    static boolean accepts(EventPayload field, Value value) {
+        try {
+            return !isStandard(field.getType()) || "json".equals(field.getType()) || read("", field, value) != null;
+        } catch (UnreadableException e) {
+            return false;
+        }
+    }
+
     private static String expected(String type) {
         return switch (type) {
             case "integer", "long" -> "a whole number";

@@ -2,6 +2,9 @@ package io.github.flowablepubsub.reading;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import io.github.flowablepubsub.Internal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path JSON pointer or XPath; empty for the top level
  * @param child name to look up under the path; null for the value at the path itself
+ * @param soughtItems the texts to look for among the items of a list. Other items are not kept in memory
  */
 @Internal
-public record Location(String path, @Nullable String child) {
+public record Location(String path, @Nullable String child, Set<String> soughtItems) {
+    public Location(String path, @Nullable String child) {
+        this(path, child, Set.of());
+    }
+
     /** Returns the location of the value at the path itself. */
     public static Location at(String path) {
         return new Location(path, null);
@@ -22,6 +30,29 @@ public record Location(String path, @Nullable String child) {
         return child == null
                 ? path
                 : JsonPointer.compile(path).appendProperty(child).toString();
+    }
+
+    /** Returns the names and indexes that lead to this location in a JSON body. */
+    List<String> steps() {
+        List<String> steps = new ArrayList<>();
+        for (JsonPointer rest = JsonPointer.compile(path); !rest.matches(); rest = rest.tail()) {
+            steps.add(rest.getMatchingProperty());
+        }
+        if (child != null) {
+            steps.add(child);
+        }
+        return steps;
+    }
+
+    /** Returns the location from which each of the {@link #steps} is taken, beginning with the top. */
+    List<Location> parents() {
+        List<Location> parents = new ArrayList<>();
+        JsonPointer parent = JsonPointer.empty();
+        for (String step : steps()) {
+            parents.add(at(parent.toString()));
+            parent = parent.appendProperty(step);
+        }
+        return parents;
     }
 
     /** Returns whether this location in a JSON body is at or below a pointer. */

@@ -1,15 +1,16 @@
 package io.github.flowablepubsub.reading;
 
-import com.google.common.base.Splitter;
-import com.google.common.collect.Sets;
-import io.github.flowablepubsub.support.NearMiss;
-import io.github.flowablepubsub.support.Texts;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
+import io.github.flowablepubsub.reading.SimilarPlaces.Place;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -17,18 +18,22 @@ import java.util.stream.Stream;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
-/** Describes where missing fields were expected, and where the message has them instead. It takes one pass over the body. */
+/** Describes where missing fields were expected, and where the message has them instead. */
 final class MissingFields {
 
     /** The most fields of a message whose names are compared with each of its members. */
     private static final int MAX_COMPARED = 10;
 
+    /** In a body with more members and items, proposed paths are not tried, because one might load most of it. */
+    private static final int MAX_SIZE_TO_TRY = 50_000;
+
     private final Mapping mapping;
+    private final MappingAdvice sections;
     private final Body body;
+    private final Map<String, String> attributes;
     private final List<EventPayload> fields;
     private final FieldSearch search;
-    private final Set<String> undeclaredAttributes;
-    private final SimilarNames similarAttributes;
+    private final SimilarPlaces places;
 
     /**
      * Searches the message.
@@ -41,10 +46,13 @@ final class MissingFields {
             List<EventPayload> fields,
             Collection<EventPayload> all,
             Mapping mapping,
+            MappingAdvice sections,
             List<Source> detected,
             Body body,
-            Set<String> attributes) {
+            Map<String, String> attributes) {
         this.mapping = mapping;
+        this.sections = sections;
+        this.attributes = attributes;
         this.body = body;
         this.fields = fields;
         Set<String> declared = new HashSet<>();
@@ -52,17 +60,9 @@ final class MissingFields {
                 .filter(field -> !mapping.fields().containsKey(field.getName()))
                 .forEach(field -> declared.add(field.getName()));
         search = new FieldSearch(fields.stream().map(EventPayload::getName).toList(), declared);
-        Set<String> declaredAttributes = new HashSet<>();
-        Stream.concat(detected.stream(), all.stream().flatMap(field -> sources(field).stream()))
-                .forEach(source -> {
-                    search.expect(steps(source));
-                    if (source.attribute() != null) {
-                        declaredAttributes.add(source.attribute());
-                    }
-                });
-        undeclaredAttributes = Sets.difference(attributes, declaredAttributes);
-        similarAttributes = new SimilarNames(undeclaredAttributes);
-        body.search(search);
+        List<Source> read = new ArrayList<>(detected);
+        all.forEach(field -> read.addAll(sources(field)));
+        places = new SimilarPlaces(search, read, body, attributes.keySet());
     }
 
     /**
@@ -73,46 +73,108 @@ final class MissingFields {
      */
     Map<String, FieldHint> describe(Predicate<EventPayload> evenIfAbsent) {
         Map<String, FieldHint> hints = new LinkedHashMap<>();
-        for (int i = 0; i < fields.size(); i++) {
-            EventPayload field = fields.get(i);
-            String elsewhere = elsewhere(field, i < MAX_COMPARED);
-            if (elsewhere != null) {
-                hints.put(field.getName(), new FieldHint(expected(field) + ", but " + elsewhere, true));
-            }
-        }
+        elsewhere()
+                .forEach((field, place) ->
+                        hints.put(field.getName(), new FieldHint(expected(field) + ", but " + place, true)));
         fields.stream()
                 .filter(evenIfAbsent)
                 .forEach(field -> hints.putIfAbsent(
                         field.getName(),
-                        new FieldHint(expected(field) + "; fix the publisher or set mapping.fields", false)));
+                        new FieldHint(expected(field) + "; fix the publisher or set " + option(field), false)));
         return hints;
     }
 
     /** Returns a hint for each missing field in whose place the message has a similar name, by the field's name. */
     Map<String, String> renamed() {
-        Map<String, String> hints = new LinkedHashMap<>();
+        Multimap<EventPayload, Place> candidates = LinkedHashMultimap.create();
         for (EventPayload field : fields) {
-            String similar = similar(field, false);
-            if (similar != null) {
-                hints.put(field.getName(), expected(field) + ", but " + similar);
-            }
+            Optional.ofNullable(places.beside(sources(field), false)).ifPresent(place -> candidates.put(field, place));
         }
+        Map<String, String> hints = new LinkedHashMap<>();
+        advise(candidates).forEach((field, place) -> hints.put(field.getName(), expected(field) + ", but " + place));
         return hints;
     }
 
-    /** Describes where else the message may have a field, and how to read it there; null if nothing resembles it. */
-    @Nullable
-    String elsewhere(EventPayload field, boolean loosely) {
-        String name = field.getName();
-        String similar = similar(field, loosely);
-        String sameName = search.pathOf(name);
-        if (sameName == null || isTried(field, sameName)) {
-            return similar != null ? similar : inAttributeOfItsName(field);
-        } else if (similar != null && !readsOnlyByName(field)) {
-            return similar;
+    /** Describes where else the message may have each field, and how to read it there. Leaves out those that nothing resembles. */
+    Map<EventPayload, String> elsewhere() {
+        Multimap<EventPayload, Place> candidates = LinkedHashMultimap.create();
+        for (int i = 0; i < fields.size(); i++) {
+            candidates.putAll(fields.get(i), candidates(fields.get(i), i < MAX_COMPARED));
         }
-        boolean rootHelps = sameName.endsWith("/" + name) && !mapping.moves(field);
-        return sameName + " exists; set " + (rootHelps ? "mapping.root, or " : "") + advice(field, sameName);
+        return advise(candidates);
+    }
+
+    /** Returns the places that resemble a field's, the likeliest first. */
+    private List<Place> candidates(EventPayload field, boolean loosely) {
+        Optional<Place> similar = Optional.ofNullable(places.beside(sources(field), loosely));
+        Optional<Place> member =
+                Optional.ofNullable(places.memberNamed(field.getName())).filter(place -> !isTried(field, place.path()));
+        Optional<Place> attribute = Optional.ofNullable(places.attributeNamed(field.getName()));
+        return (readsOnlyByName(field) ? Stream.of(member, similar, attribute) : Stream.of(similar, member, attribute))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Proposes for each field the first candidate from which it can be read, or else describes the likeliest. */
+    private Map<EventPayload, String> advise(Multimap<EventPayload, Place> candidates) {
+        Lookup tried = tryAll(candidates.values());
+        Map<EventPayload, String> advice = new LinkedHashMap<>();
+        candidates
+                .asMap()
+                .forEach((field, ofField) -> advice.put(
+                        field,
+                        ofField.stream()
+                                .takeWhile(place -> !needsSplit(field, place))
+                                .filter(place -> isExact(place)
+                                        && (tried == null || fits(field, tried.at(Source.of(place.path())))))
+                                .findFirst()
+                                .map(place -> withProposal(field, place))
+                                .orElseGet(() -> withoutProposal(field, ofField))));
+        return advice;
+    }
+
+    /** Looks up the candidates in one pass; null if that costs too much, or fails. */
+    private @Nullable Lookup tryAll(Collection<Place> candidates) {
+        List<Source> paths = candidates.stream()
+                .filter(this::isExact)
+                .map(place -> Source.of(place.path()))
+                .toList();
+        try {
+            return search.size() > MAX_SIZE_TO_TRY ? null : Lookup.of(paths, body, attributes);
+        } catch (UnreadableException e) {
+            return null; // a value that the channel does not read must not park the message
+        }
+    }
+
+    private boolean isExact(Place place) {
+        return body instanceof XmlBody || !place.path().contains("/*");
+    }
+
+    /** An XPath can put repeated elements into a {@code json} field. No other path reads several items. */
+    private boolean needsSplit(EventPayload field, Place place) {
+        return place.inList() && !(body instanceof XmlBody && "json".equals(field.getType()));
+    }
+
+    private boolean fits(EventPayload field, @Nullable Value value) {
+        if (value == null) {
+            return false;
+        } else if (value.isEmpty()) {
+            return !field.isCorrelationParameter() && !mapping.required().contains(field.getName());
+        }
+        return FieldTypes.accepts(field, value)
+                || (value.number() != null && FieldTypes.accepts(field, value.number()));
+    }
+
+    private String withoutProposal(EventPayload field, Collection<Place> candidates) {
+        for (Place place : candidates) {
+            if (needsSplit(field, place)) {
+                return place.existing() + " exists in a list; " + MappingAdvice.SPLIT;
+            }
+        }
+        Place place = candidates.iterator().next();
+        return place.existing()
+                + (isExact(place) ? " exists, without a value that fits; fix the publisher or set " : " exists; set ")
+                + option(field);
     }
 
     private boolean readsOnlyByName(EventPayload field) {
@@ -124,75 +186,31 @@ final class MissingFields {
         String tried = body instanceof XmlBody ? path.replaceFirst("^/[^/]+", "/*") : path;
         boolean wrapped = body instanceof XmlBody && mapping.isList(field);
         return sources(field).stream()
-                .map(source -> "/" + String.join("/", steps(source)))
+                .map(source -> "/" + String.join("/", places.steps(source)))
                 .flatMap(steps -> wrapped ? Stream.of(steps, steps.replaceFirst("/[^/]*$", "")) : Stream.of(steps))
                 .anyMatch(steps -> steps.equals(path) || steps.equals(tried));
     }
 
-    /** Describes a similar name at one of the field's own places; null if there is none. */
-    private @Nullable String similar(EventPayload field, boolean loosely) {
-        for (Source source : sources(field)) {
-            String attribute = source.attribute() == null ? null : similarAttribute(source.attribute(), loosely);
-            FieldSearch.Miss miss = search.nearMiss(steps(source), loosely);
-            if (attribute != null) {
-                return inAttribute(field, attribute);
-            } else if (miss != null) {
-                return miss.existing() + " exists; set " + advice(field, miss.existing() + miss.rest());
-            }
-        }
-        return null;
-    }
-
-    private @Nullable String similarAttribute(String name, boolean loosely) {
-        String similar = similarAttributes.of(name);
-        return similar == null && loosely
-                ? NearMiss.closest(name, undeclaredAttributes).orElse(null)
-                : similar;
-    }
-
-    private @Nullable String inAttributeOfItsName(EventPayload field) {
-        String attribute = similarAttributes.equalTo(field.getName());
-        return attribute == null ? null : inAttribute(field, attribute);
-    }
-
-    private String inAttribute(EventPayload field, String attribute) {
-        String name = Texts.printable(attribute);
-        return "attribute " + name + " exists; set " + advice(field, Source.ATTRIBUTE + name);
-    }
-
-    /** Proposes to add a path. The current ones stay first, so that messages which use them are still read. */
-    private String advice(EventPayload field, String path) {
-        String option = "mapping.fields." + field.getName();
-        boolean xml = body instanceof XmlBody;
-        if (!xml && path.contains("/*")) {
-            return option; // it stands for an array element or a masked name
-        }
+    private String withProposal(EventPayload field, Place place) {
+        String path = mapping.ofEnvelope() == null ? place.path() : CloudEvents.inEnvelope(place.path());
         Mapping written = Objects.requireNonNullElse(mapping.ofEnvelope(), mapping);
-        Stream<String> current = written.sources(field, body instanceof RawBody).stream()
+        List<String> current = written.sources(field, body instanceof RawBody).stream()
                 .filter(source -> source.location() == null || !(body instanceof RawBody))
-                .map(source -> source.path(xml));
-        return Stream.concat(current, Stream.of(mapping.ofEnvelope() == null ? path : CloudEvents.inEnvelope(path)))
-                .collect(Collectors.joining("\", \"", option + " to [\"", "\"]"));
+                .map(source -> source.path(body instanceof XmlBody))
+                .toList();
+        // A root has no fallback, so it would break the messages that have their fields at the top.
+        String root = path.endsWith("/" + field.getName()) && !written.moves(field)
+                ? sections.sectionOfRoot() + ".root if all messages have this shape, or else "
+                : "";
+        return place.existing() + " exists; set " + root + SimilarPlaces.proposal(option(field), current, path);
+    }
+
+    private String option(EventPayload field) {
+        return sections.sectionOfPaths(field) + ".fields." + field.getName();
     }
 
     private List<Source> sources(EventPayload field) {
         return mapping.sources(field, body instanceof RawBody);
-    }
-
-    /** Returns the steps from the top of the body; none for an attribute, or an XPath of more than plain steps. */
-    private List<String> steps(Source source) {
-        Location location = source.location();
-        if (location == null) {
-            return List.of();
-        } else if (!(body instanceof XmlBody)) {
-            return Splitter.on('/').splitToStream(location.pointer()).skip(1).toList();
-        }
-        XmlPath path = XmlPath.parse(location.path());
-        return path == null
-                ? List.of()
-                : path.child(location.child()).steps().stream()
-                        .map(step -> step.replaceFirst("[^@]*:", ""))
-                        .toList();
     }
 
     /** Says where a field is not. */

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -30,6 +29,7 @@ public final class PayloadReader {
 
     private final EventModel event;
     private final Mapping mapping;
+    private final MappingAdvice sections;
     private final Body body;
     private final Map<String, String> attributes;
     private final List<Source> detected;
@@ -44,15 +44,25 @@ public final class PayloadReader {
     private long embeddedTokens;
     private long otherNames;
 
+    PayloadReader(EventModel event, Mapping mapping, List<Source> detected, Body body, Map<String, String> attributes) {
+        this(event, mapping, new MappingAdvice() {}, detected, body, attributes);
+    }
+
     /**
      * Creates a reader that has not read anything yet.
      *
      * @param detected where the channel reads the event key and the tenant, which are no renamed fields
      */
     public PayloadReader(
-            EventModel event, Mapping mapping, List<Source> detected, Body body, Map<String, String> attributes) {
+            EventModel event,
+            Mapping mapping,
+            MappingAdvice sections,
+            List<Source> detected,
+            Body body,
+            Map<String, String> attributes) {
         this.event = event;
         this.mapping = mapping;
+        this.sections = sections;
         this.detected = detected;
         this.body = body;
         this.attributes = attributes;
@@ -63,7 +73,7 @@ public final class PayloadReader {
         for (EventPayload field : missing(which)) {
             Source first = sources(field).get(0);
             if (first.attribute() != null && !mapping.fields().containsKey(field.getName())) {
-                read(field, List.of(first), Map.of(), null);
+                read(field, Lookup.of(List.of(first), body, attributes).first(List.of(first)), null);
             }
         }
     }
@@ -91,50 +101,30 @@ public final class PayloadReader {
                 wanted.put(field, sources(field));
             }
         }
-        List<Location> locations = wanted.values().stream()
-                .flatMap(List::stream)
-                .map(Source::location)
-                .filter(Objects::nonNull)
-                .toList();
-        if (locations.isEmpty()) {
+        List<Source> places = wanted.values().stream().flatMap(List::stream).toList();
+        if (Source.locations(places).isEmpty()) {
             body.validate();
         }
-        Map<Location, Value> inBody = locations.isEmpty() ? Map.of() : body.find(locations);
+        Lookup lookup = Lookup.of(places, body, attributes);
         otherNames = body.otherNames();
-        wanted.forEach((field, sources) -> read(field, sources, inBody, transformer));
+        wanted.forEach((field, sources) -> read(field, lookup.first(sources), transformer));
     }
 
-    /** Reads a field from the first of its sources that has a value, or else from the first that is empty. */
-    private void read(
-            EventPayload field,
-            List<Source> sources,
-            Map<Location, Value> inBody,
-            @Nullable ValueTransformer transformer) {
-        Source chosen = null;
-        Value value = null;
-        for (Source source : sources) {
-            Value there = source.value(attributes, inBody);
-            if (there != null && (value == null || isBetter(there, value))) {
-                chosen = source;
-                value = there;
-            }
-        }
-        if (chosen == null || value == null) {
+    private void read(EventPayload field, Lookup.@Nullable Found found, @Nullable ValueTransformer transformer) {
+        if (found == null) {
             return;
-        } else if (value.kind() == Kind.NULL) {
+        }
+        Value value = found.value();
+        if (value.kind() == Kind.NULL) {
             nulls.add(field.getName());
         }
-        Location location = chosen.location();
+        Location location = found.source().location();
         if (location == null) {
             put(asHeader(field), FieldTypes.read(event.getKey(), field, shaped(field, value)));
         } else {
             foundAt.put(field.getName(), location);
             put(field, convert(field, shaped(field, value), location, transformer));
         }
-    }
-
-    private static boolean isBetter(Value later, Value earlier) {
-        return earlier.kind() == Kind.NULL || (earlier.isEmpty() && !later.isEmpty());
     }
 
     private @Nullable Object convert(
@@ -271,30 +261,54 @@ public final class PayloadReader {
      * Checks {@code mapping.required}.
      *
      * @param expected the fields that the message itself should have
-     * @throws UnreadableException if a required one is absent or null
+     * @throws UnreadableException if a required one is absent or null, or is a correlation parameter with blank text
      */
     public void checkRequired(Predicate<EventPayload> expected) {
         List<EventPayload> lacking = event.getPayload().stream()
                 .filter(field -> mapping.required().contains(field.getName()) && expected.test(field))
-                .filter(field -> valueOf(field) == null || nulls.contains(field.getName()))
+                .filter(field -> valueOf(field) == null || nulls.contains(field.getName()) || isBlankKey(field))
                 .limit(MAX_DIAGNOSED)
                 .toList();
         if (lacking.isEmpty()) {
             return;
         }
         MissingFields search = search(lacking);
+        Map<EventPayload, String> elsewhere = search.elsewhere();
         List<String> problems = new ArrayList<>();
         for (EventPayload field : lacking) {
-            String elsewhere = search.elsewhere(field, true);
-            problems.add("The required field "
-                    + (payload.containsKey(field.getName()) ? field.getName() + " is null" : search.expected(field))
-                    + (elsewhere == null ? "; fix the publisher or mapping.required" : ", but " + elsewhere));
+            String problem = payload.containsKey(field.getName())
+                    ? field.getName() + (isBlankKey(field) ? " is empty" : " is null")
+                    : search.expected(field);
+            String advice = elsewhere.containsKey(field)
+                    ? ", but " + elsewhere.get(field)
+                    : "; fix the publisher or " + sections.sectionOfRequired(field) + ".required";
+            problems.add("The required field " + problem + advice);
         }
         throw new UnreadableException(String.join(". ", problems));
     }
 
+    private boolean isBlankKey(EventPayload field) {
+        return field.isCorrelationParameter() && valueOf(field) instanceof String text && text.isBlank();
+    }
+
+    /**
+     * Explains that the event was read from one of several items; null if it was not. Right after {@link #read}, this
+     * takes no further pass.
+     *
+     * @param expected the fields that the message itself should have
+     */
+    public @Nullable String unreadItems(Predicate<EventPayload> expected) {
+        String root = mapping.effectiveRoot(
+                event.getPayload().stream().filter(expected.and(this::isOfBody)).toList());
+        return root.isEmpty() || !body.selectsOneOfSeveral(root)
+                ? null
+                : "The event was read from " + root
+                        + ", which is one of several elements of a list. The others trigger nothing; "
+                        + MappingAdvice.SPLIT;
+    }
+
     private MissingFields search(List<EventPayload> fields) {
-        return new MissingFields(fields, event.getPayload(), mapping, detected, body, attributes.keySet());
+        return new MissingFields(fields, event.getPayload(), mapping, sections, detected, body, attributes);
     }
 
     private @Nullable Object valueOf(EventPayload field) {

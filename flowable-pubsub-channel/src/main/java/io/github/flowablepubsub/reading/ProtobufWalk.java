@@ -71,9 +71,9 @@ final class ProtobufWalk {
                 visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, target));
                 if (ProtobufFields.isRetyped(field, target)
                         && !message.getUnknownFields().hasField(field.getNumber())) {
-                    field(target.getName(), retyped(message, field, main), target, target);
+                    member(retyped(message, field, main), target, target);
                 } else {
-                    field(target.getName(), message, field, target);
+                    member(message, field, target);
                 }
                 if (!target.equals(field)) {
                     filled.set(target.getIndex());
@@ -97,9 +97,21 @@ final class ProtobufWalk {
                 }
                 if (!filled.get(field.getIndex()) && hasValue(defaults, field)) {
                     visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, field));
-                    field(field.getName(), defaults, field, field);
+                    member(defaults, field, field);
                 }
             }
+        }
+    }
+
+    /** Streams a field of a message. Protobuf sends no empty list, and no default of a field that does not track presence. */
+    private void member(Message message, FieldDescriptor field, FieldDescriptor target) {
+        boolean sent = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
+        if (sent || message.getUnknownFields().hasField(field.getNumber())) {
+            field(target.getName(), message, field, target);
+        } else {
+            visitor.beginDefault();
+            field(target.getName(), message, field, target);
+            visitor.endDefault();
         }
     }
 

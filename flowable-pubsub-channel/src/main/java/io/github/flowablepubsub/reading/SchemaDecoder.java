@@ -1,10 +1,8 @@
 package io.github.flowablepubsub.reading;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -87,14 +85,13 @@ public record SchemaDecoder(
         return sources.stream().map(Source::location).anyMatch(location -> location == null || has(location));
     }
 
+    /** Returns whether the main message type or that of an event has a place at a JSON pointer. */
+    public boolean anyTypeHas(String pointer) {
+        return has(Location.at(pointer)) || events.values().stream().anyMatch(type -> type.anyTypeHas(pointer));
+    }
+
     private boolean has(Location location) {
-        List<String> path = new ArrayList<>();
-        for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
-            path.add(rest.getMatchingProperty());
-        }
-        if (location.child() != null) {
-            path.add(location.child());
-        }
+        List<String> path = location.steps();
         return schema.has(path) || revisions.values().stream().anyMatch(revision -> revision.has(path));
     }
 

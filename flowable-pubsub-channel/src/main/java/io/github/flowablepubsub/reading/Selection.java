@@ -1,12 +1,13 @@
 package io.github.flowablepubsub.reading;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,12 @@ final class Selection extends TreeVisitor {
     /** A segment of the wanted pointers, and what was found there. */
     static final class Slot {
         private final Map<String, Slot> children = new HashMap<>();
+        private final Set<String> soughtItems = new HashSet<>();
+        private final Set<String> foundItems = new HashSet<>();
+        private boolean hasStructures;
         private int nextIndex;
+
+        Value.Origin origin = Value.Origin.SENT;
 
         @Nullable
         Kind kind;
@@ -37,10 +43,22 @@ final class Selection extends TreeVisitor {
         boolean built;
         private long bytesBefore;
 
+        Value.@Nullable Items items() {
+            return kind == Kind.ARRAY ? new Value.Items(nextIndex, foundItems, hasStructures) : null;
+        }
+
+        private void noteItem(Supplier<String> item) {
+            if (kind == Kind.ARRAY && !soughtItems.isEmpty() && soughtItems.contains(item.get())) {
+                foundItems.add(item.get());
+            }
+        }
+
         private void clear() {
             kind = null;
             text = null;
             nextIndex = 0;
+            foundItems.clear();
+            hasStructures = false;
             children.values().forEach(Slot::clear);
         }
     }
@@ -60,11 +78,23 @@ final class Selection extends TreeVisitor {
     /** Registers a location, and returns the slot that the pass will fill with its value. */
     Slot want(Location location) {
         Slot slot = root;
-        for (JsonPointer rest = JsonPointer.compile(location.path()); !rest.matches(); rest = rest.tail()) {
-            slot = slot.children.computeIfAbsent(rest.getMatchingProperty(), name -> new Slot());
+        for (String step : location.steps()) {
+            slot = slot.children.computeIfAbsent(step, name -> new Slot());
         }
-        String child = location.child();
-        return child == null ? slot : slot.children.computeIfAbsent(child, name -> new Slot());
+        slot.soughtItems.addAll(location.soughtItems());
+        return slot;
+    }
+
+    /** Returns whether the pass fills a location, because it is wanted or lies on the way to one that is. */
+    boolean covers(Location location) {
+        Slot slot = root;
+        for (String step : location.steps()) {
+            slot = slot.children.get(step);
+            if (slot == null) {
+                return false;
+            }
+        }
+        return slot.soughtItems.containsAll(location.soughtItems());
     }
 
     /** See {@link Body#otherNames}. */
@@ -74,6 +104,7 @@ final class Selection extends TreeVisitor {
 
     @Override
     void onBegin(@Nullable String name, Kind kind) {
+        parents().forEach(parent -> parent.hasStructures = true);
         List<Slot> slots = enter(name, kind);
         treeBytes += TreeBuilder.bytes(name, kind);
         if (slots.isEmpty()) {
@@ -101,6 +132,16 @@ final class Selection extends TreeVisitor {
         if (skippedDepth == 0) {
             enter(name, kind).forEach(slot -> slot.text = text.get());
         }
+        if (name == null && kind != Kind.NULL) {
+            for (Slot parent : parents()) {
+                parent.noteItem(text);
+            }
+        }
+    }
+
+    /** Returns the slots of the object or array whose members are being visited. */
+    private List<Slot> parents() {
+        return skippedDepth > 0 || open.isEmpty() ? List.of() : open.element();
     }
 
     @Override
@@ -122,6 +163,7 @@ final class Selection extends TreeVisitor {
         for (Slot slot : slots) {
             slot.clear(); // the last of duplicate names wins, as in Flowable
             slot.kind = kind;
+            slot.origin = origin();
             slot.firstToken = tokens();
             slot.bytesBefore = treeBytes;
         }

@@ -1,7 +1,10 @@
 package io.github.flowablepubsub.reading;
 
 import io.github.flowablepubsub.Internal;
-import java.util.Map;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One place in a message where a value may be: either an attribute, or a location in the body. */
@@ -18,18 +21,14 @@ public record Source(@Nullable String attribute, @Nullable Location location) {
                 : new Source(null, Location.at(path));
     }
 
-    /**
-     * Returns the value at this place; null if there is none.
-     *
-     * @param inBody what the body has at the locations that were looked up
-     */
-    @Nullable
-    Value value(Map<String, String> attributes, Map<Location, Value> inBody) {
-        if (location != null) {
-            return inBody.get(location);
-        }
-        String text = attributes.get(attribute);
-        return text == null ? null : Value.ofAttribute(text);
+    /** Returns the locations of those sources that are in the body. */
+    public static List<Location> locations(Collection<Source> sources) {
+        return sources.stream().map(Source::location).filter(Objects::nonNull).toList();
+    }
+
+    /** Returns this place with {@link Location#soughtItems}. */
+    Source seeking(Set<String> items) {
+        return location == null ? this : new Source(null, new Location(location.path(), location.child(), items));
     }
 
     /** Returns the path that a channel file would have for this place. */

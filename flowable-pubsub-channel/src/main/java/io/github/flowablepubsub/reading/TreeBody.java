@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Maps;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ class TreeBody extends Body {
     private long otherNames;
 
     /** What the last pass has found. */
-    private Map<Location, Selection.Slot> passed = Map.of();
+    private @Nullable Selection passed;
 
     TreeBody(TreeSource source, Limits limits) {
         this(source, limits, null);
@@ -67,11 +68,8 @@ class TreeBody extends Body {
 
     @Override
     Map<Location, Value> find(Collection<Location> locations) {
-        if (top == null || !passed.keySet().containsAll(locations)) {
-            pass(locations);
-        }
-        Map<Location, Selection.Slot> slots =
-                Maps.toMap(locations, location -> Objects.requireNonNull(passed.get(location)));
+        Selection selection = passed != null && locations.stream().allMatch(passed::covers) ? passed : pass(locations);
+        Map<Location, Selection.Slot> slots = Maps.toMap(locations, selection::want);
         Map<Location, Value> found = new HashMap<>();
         Map<Long, Object> unclaimed = new HashMap<>();
         slots.forEach((location, slot) -> {
@@ -80,19 +78,21 @@ class TreeBody extends Body {
             }
             if (slot.kind != null) {
                 String text = slot.kind == Kind.NULL ? null : slot.text;
-                found.put(location, new Value(slot.kind, text, () -> tree(location, slot, slots, unclaimed)));
+                Value value = new Value(slot.kind, text, () -> tree(location, slot, slots, unclaimed));
+                found.put(location, value.with(slot.origin, slot.items()));
             }
         });
         return isChangedByBean() ? changedByBean(whole(), locations) : found;
     }
 
-    private void pass(Collection<Location> locations) {
+    private Selection pass(Collection<Location> locations) {
         Selection selection = new Selection(source, limits);
-        Map<Location, Selection.Slot> slots = Maps.toMap(locations, selection::want);
+        locations.forEach(selection::want);
         source.accept(selection);
         top = selection.want(TOP);
-        passed = slots;
+        passed = selection;
         otherNames = selection.unwantedNames();
+        return selection;
     }
 
     @Override
@@ -163,8 +163,47 @@ class TreeBody extends Body {
         if (value.kind() != Kind.OBJECT && !(nested && value.kind() == Kind.NULL)) {
             throw new UnreadableException(
                     (nested ? "The value at mapping.root " + path : "The body") + " is " + value.kind().description
-                            + ", but the event's fields need an object; publish one object per message, or set mapping.fields");
+                            + ", but the event's fields need an object; "
+                            + (value.kind() == Kind.ARRAY
+                                    ? MappingAdvice.SPLIT
+                                    : "publish one object per message, or set mapping.fields"));
         }
+    }
+
+    @Override
+    boolean selectsOneOfSeveral(String path) {
+        Location item = Location.at(path);
+        return item.steps().stream().anyMatch(TreeBody::isIndex)
+                && find(item.parents()).values().stream()
+                        .anyMatch(parent ->
+                                parent.items() != null && parent.items().count() > 1);
+    }
+
+    @Override
+    @Nullable
+    String obstacle(Location absent, String root) {
+        List<String> steps = absent.steps();
+        List<Location> parents = absent.parents();
+        Map<Location, Value> found = find(parents);
+        for (int i = 0; i < steps.size(); i++) {
+            String path = parents.get(i).path();
+            Value parent = found.get(parents.get(i));
+            if (parent == null
+                    || parent.kind() == Kind.OBJECT
+                    || (parent.kind() == Kind.ARRAY && isIndex(steps.get(i)))) {
+                continue;
+            }
+            // Elsewhere, publishers write an id or an empty array in place of an object that they leave out.
+            boolean holdsFields = path.isEmpty() || (path.equals(root) && parent.kind() != Kind.NULL);
+            if (holdsFields || (parent.items() != null && parent.items().count() > 0)) {
+                return (path.isEmpty() ? "the body" : path) + " is " + parent.kind().description;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isIndex(String step) {
+        return !step.isEmpty() && CharMatcher.inRange('0', '9').matchesAllOf(step);
     }
 
     @Override

@@ -9,6 +9,7 @@ class TreeVisitor {
     private final Limits limits;
     private int depth;
     private long tokens;
+    private int openDefaults;
     private List<String> otherNames = List.of();
 
     TreeVisitor(Limits limits) {
@@ -52,6 +53,19 @@ class TreeVisitor {
     /** Returns the further names of the member that is being visited. */
     final List<String> otherNames() {
         return otherNames;
+    }
+
+    /** Marks what is visited until {@link #endDefault} as the schema's default for a field that was not sent. */
+    final void beginDefault() {
+        openDefaults++;
+    }
+
+    final void endDefault() {
+        openDefaults--;
+    }
+
+    final Value.Origin origin() {
+        return openDefaults > 0 ? Value.Origin.DEFAULT : Value.Origin.SENT;
     }
 
     /** Returns the number of tokens visited so far, which identifies a position across passes. */

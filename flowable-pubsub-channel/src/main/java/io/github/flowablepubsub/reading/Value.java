@@ -1,5 +1,8 @@
 package io.github.flowablepubsub.reading;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +13,36 @@ import org.jspecify.annotations.Nullable;
  * @param json builds what a field of type {@code json} gets
  * @param list builds what a field in {@code mapping.lists} gets
  * @param number what a number field gets instead, such as the days since 1970 of a date; mostly null
+ * @param items describes an array or repeated XML elements; null for other values
  */
-record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list, @Nullable Value number) {
+record Value(
+        Kind kind,
+        @Nullable String text,
+        Supplier<Object> json,
+        Supplier<Object> list,
+        @Nullable Value number,
+        Origin origin,
+        @Nullable Items items) {
+
+    /** Where a value comes from. */
+    enum Origin {
+        SENT,
+        /** The schema's default for a field that was not sent. */
+        DEFAULT,
+        /** The result of an XPath expression that XPath counts as false, such as a failed comparison or a count of 0. */
+        FALSE_XPATH
+    }
+
+    /**
+     * What is known about the items of a list without building them.
+     *
+     * @param found those of the {@link Location#soughtItems} that it has
+     * @param hasStructures whether an item is more than a single value
+     */
+    record Items(int count, Set<String> found, boolean hasStructures) {}
 
     Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<Object> list) {
-        this(kind, text, json, list, null);
+        this(kind, text, json, list, null, Origin.SENT, null);
     }
 
     Value(Kind kind, @Nullable String text, Supplier<Object> json) {
@@ -30,8 +58,30 @@ record Value(Kind kind, @Nullable String text, Supplier<Object> json, Supplier<O
         return kind == Kind.NULL || (text != null && text.isBlank());
     }
 
+    boolean isStructure() {
+        return text == null && kind != Kind.NULL;
+    }
+
+    /** Returns those of the texts that this value is, or has as an item. They must be its {@link Location#soughtItems}. */
+    List<String> among(Collection<String> texts) {
+        return texts.stream().filter(this::isOrHas).toList();
+    }
+
+    private boolean isOrHas(String sought) {
+        if (items != null) {
+            return items.found().contains(sought);
+        }
+        // The whitespace around the text of an XML element is usually indentation.
+        boolean xml = kind == Kind.XML_TEXT || kind == Kind.ELEMENTS;
+        return text != null && (sought.equals(text) || (xml && sought.equals(text.strip())));
+    }
+
     Value withNumber(Value published) {
-        return new Value(kind, text, json, list, published);
+        return new Value(kind, text, json, list, published, origin, items);
+    }
+
+    Value with(Origin from, @Nullable Items ofList) {
+        return new Value(kind, text, json, list, number, from, ofList);
     }
 
     Value asList() {

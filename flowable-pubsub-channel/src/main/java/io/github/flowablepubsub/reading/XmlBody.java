@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.xml.xpath.XPathExpression;
 import javax.xml.xpath.XPathExpressionException;
@@ -22,6 +23,13 @@ import org.xml.sax.ext.DefaultHandler2;
 
 /** An XML body, parsed only as far as the requested paths need. */
 final class XmlBody extends Body {
+    /** Matches a predicate that selects by position. */
+    private static final Pattern POSITION =
+            Pattern.compile("\\[\\s*(?:position\\(\\)\\s*=\\s*)?(?:\\d+|last\\(\\))\\s*]");
+
+    /** The nodes that an XPath selects, or its computed result as a text node. */
+    private record Selected(List<Node> nodes, Value.Origin origin) {}
+
     private final @Nullable XmlParser parser;
     private @Nullable Document whole;
     private boolean valid;
@@ -72,7 +80,7 @@ final class XmlBody extends Body {
     }
 
     private static @Nullable String firstText(Document document, Location location) {
-        List<Node> nodes = select(document, location.path(), new XmlSelector());
+        List<Node> nodes = select(document, location.path(), new XmlSelector()).nodes();
         return nodes.isEmpty() ? null : nodes.get(0).getTextContent().strip();
     }
 
@@ -87,16 +95,19 @@ final class XmlBody extends Body {
         XmlSelector selector = new XmlSelector();
         Map<Location, Value> found = new HashMap<>();
         for (Location location : locations) {
-            List<Node> nodes = select(simple.contains(location) ? forSteps : forXPath, location.path(), selector);
+            Selected selected = select(simple.contains(location) ? forSteps : forXPath, location.path(), selector);
+            List<Node> nodes = selected.nodes();
             String child = location.child();
             if (child != null && nodes.size() > 1) {
                 throw new UnreadableException(
-                        "mapping.root " + location.path() + " matches several elements; make it select one");
+                        "mapping.root " + location.path() + " matches several elements; " + MappingAdvice.SPLIT);
             } else if (child != null && !nodes.isEmpty()) {
                 nodes = selector.step(nodes.get(0), child);
             }
             if (!nodes.isEmpty()) {
-                found.put(location, value(nodes, location, selector));
+                found.put(
+                        location,
+                        value(nodes, location, selector).with(selected.origin(), XmlValues.items(nodes, location)));
             }
         }
         return found;
@@ -148,19 +159,31 @@ final class XmlBody extends Body {
         return parser == null ? 0 : parser.names();
     }
 
-    private static List<Node> select(Document document, String expression, XmlSelector selector) {
+    @Override
+    boolean selectsOneOfSeveral(String path) {
+        String all = POSITION.matcher(path).replaceAll("");
+        if (all.equals(path)) {
+            return false;
+        }
+        Document document = parser == null ? whole() : parser.withoutPrefixes();
+        return select(document, all, new XmlSelector()).nodes().size() > 1;
+    }
+
+    private static Selected select(Document document, String expression, XmlSelector selector) {
         XmlPath simple = XmlPath.parse(expression);
         if (simple != null) {
-            return selector.select(document, simple);
+            return new Selected(selector.select(document, simple), Value.Origin.SENT);
         }
         try {
             XPathExpression xpath = XPathFactory.newDefaultInstance().newXPath().compile(expression);
             if (xpath.evaluateExpression(document).value() instanceof XPathNodes matches) {
                 List<Node> nodes = new ArrayList<>();
                 matches.forEach(node -> nodes.add(node instanceof Document ? document.getDocumentElement() : node));
-                return nodes;
+                return new Selected(nodes, Value.Origin.SENT);
             }
-            return List.of(document.createTextNode(xpath.evaluate(document)));
+            return new Selected(
+                    List.of(document.createTextNode(xpath.evaluate(document))),
+                    xpath.evaluateExpression(document, Boolean.class) ? Value.Origin.SENT : Value.Origin.FALSE_XPATH);
         } catch (XPathExpressionException e) {
             throw new UnreadableException("XPath " + expression + " can't be evaluated; fix it in the channel file", e);
         }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.reading;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,21 @@ final class XmlValues {
             return new Value(exact.kind(), exact.text(), list, list);
         }
         return new Value(Kind.ELEMENTS, null, list, list);
+    }
+
+    /** Describes repeated nodes as the items of a list; null for a single node. */
+    static Value.@Nullable Items items(List<Node> nodes, Location location) {
+        if (nodes.size() == 1) {
+            return null;
+        }
+        Set<String> found = new HashSet<>();
+        boolean hasStructures = false;
+        for (Node node : nodes) {
+            Value item = of(node, location.path());
+            hasStructures |= item.isStructure();
+            found.addAll(item.among(location.soughtItems()));
+        }
+        return new Value.Items(nodes.size(), found, hasStructures);
     }
 
     /** Recognises {@code <lines/>}, which is how a list without items is written. */

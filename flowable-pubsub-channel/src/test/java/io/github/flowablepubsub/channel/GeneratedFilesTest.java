@@ -45,7 +45,7 @@ class GeneratedFilesTest {
                     "common",
                     "key|channelType|type|subscription|eventKeyAttribute|channelEventKeyDetection.fixedValue"
                             + "|policy.(buffer.timeToLive|deduplication.key|expectWithin)|mapping.fields.NAME"),
-            new Topic("detection", "eventFilter.*|channelEvent.*|correlation.*"),
+            new Topic("detection", "eventFilter.*|tenantIdAttribute|channelEvent.*|correlation.*"),
             new Topic("format", "deserializerType|mapping.*|schema.*|consumer.limits.*"),
             new Topic("policy", "policy.*"),
             new Topic("connection", "subscriptions|connection.*|consumer.*"),
@@ -121,7 +121,8 @@ class GeneratedFilesTest {
     private static String type(RecordComponent property) {
         if (isByEvent(property)) {
             return "object";
-        } else if (property.getType() == Map.class && PropertyCheck.elementType(property) == List.class) {
+        } else if (property.getAnnotation(Property.class).oneOrList()
+                || (property.getType() == Map.class && PropertyCheck.elementType(property) == List.class)) {
             return "string, or list of strings";
         }
         return PropertyCheck.allowed(property)
@@ -315,6 +316,10 @@ class GeneratedFilesTest {
         if (type == List.class && property.getAnnotation(Property.class).text() == Property.Text.FREE) {
             schema.putArray("type").add("string").add("integer").add("boolean");
             return listOf(schema);
+        }
+        if (property.getAnnotation(Property.class).oneOrList()) {
+            schema.putArray("anyOf").add(text()).add(listOf(text()));
+            return schema;
         }
         if (type == List.class) {
             return listOf(text());

@@ -162,14 +162,14 @@ class PublisherChangeTest {
             {'path': '/n'} | {'n': false} | Events
             {'path': '/n'} | {'n': null} | Filtered
             {'path': '/n'} | {'a': 'no number'} | Filtered
-            {'path': '/n'} | [1] | Filtered
+            {'path': '/n'} | [1] | Unreadable
             {'path': '/n'} | {'m': | Unreadable
             {'path': '/n', 'in': [2, true]} | {'n': 2} | Events
             {'path': '/n', 'in': [2, true]} | {'n': '2'} | Events
             {'path': '/n', 'in': [2, true]} | {'n': true} | Events
             {'path': '/n', 'in': [2, true]} | {'n': 2.0} | Filtered
             {'path': '/n', 'in': ['']} | {'n': ''} | Events
-            {'path': '/n', 'in': ['x']} | {'n': ['x']} | Filtered
+            {'path': '/n', 'in': ['x']} | {'n': ['x']} | Events
             {'path': '/n'}, {'path': 'attribute:source', 'in': ['shop']} | {'n': 1} | Events
             {'path': '/n'}, {'path': 'attribute:source', 'in': ['app']} | {'n': 1} | Filtered
             {'path': 'attribute:none'} | { | Unreadable

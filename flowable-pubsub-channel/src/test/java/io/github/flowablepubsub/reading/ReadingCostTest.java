@@ -118,12 +118,41 @@ class ReadingCostTest {
         List<Location> next = mapping.locations(event.getPayload("f"));
         PayloadReader reader = new PayloadReader(event, mapping, List.of(), body, Map.of());
 
-        assertThat(new EventFilter(List.of(new EventFilter.Condition("/kind", null)), body, Map.of())
-                        .rejection(false, next))
+        assertThat(new EventFilter(
+                                List.of(new EventFilter.Condition("", List.of("/kind"), null)), body, Map.of(), false)
+                        .rejection("", next))
                 .isNull();
         reader.read(field -> true, null);
         reader.checkRequired(field -> true);
 
+        assertThat(passes).hasValue(1);
+    }
+
+    @Test
+    void theItemsOfAnArrayAreComparedAndCountedInTheSamePass() {
+        AtomicInteger passes = new AtomicInteger();
+        Body body = new TreeBody(
+                visitor -> {
+                    passes.incrementAndGet();
+                    JsonSource.of("{\"tags\": [1, 2], \"orders\": [{\"f\": 1}, {}]}")
+                            .accept(visitor);
+                },
+                Limits.NONE);
+        EventModel event = new EventModel();
+        event.addPayload("f", "long");
+        Mapping mapping = new Mapping("/orders/0", Map.of(), Set.of(), Set.of());
+        var conditions = List.of(
+                new EventFilter.Condition("", List.of("/tags"), List.of("2")),
+                new EventFilter.Condition("", List.of("/a/b"), null));
+        PayloadReader reader = new PayloadReader(event, mapping, List.of(), body, Map.of());
+
+        assertThat(new EventFilter(conditions, body, Map.of(), false)
+                        .rejection("", mapping.locations(event.getPayload("f")))
+                        .text())
+                .isEqualTo("/a/b has no value");
+        reader.read(field -> true, null);
+
+        assertThat(reader.unreadItems(field -> true)).contains("/orders/0");
         assertThat(passes).hasValue(1);
     }
 

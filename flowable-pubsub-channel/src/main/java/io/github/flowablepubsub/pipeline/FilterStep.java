@@ -1,0 +1,99 @@
+package io.github.flowablepubsub.pipeline;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.EventFilter;
+import io.github.flowablepubsub.reading.Location;
+import io.github.flowablepubsub.reading.Mapping;
+import io.github.flowablepubsub.reading.SchemaDecoder;
+import io.github.flowablepubsub.reading.Source;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The step of reading a message that applies {@code eventFilter}, and warns if it may discard the channel's own messages. */
+record FilterStep(
+        RegisteredChannel channel,
+        EventDefinitions definitions,
+        ChannelWarnings warn,
+        Incoming message,
+        Detection detection) {
+
+    /**
+     * Describes the condition that the message fails, without its value; null if it passes.
+     *
+     * @param namedEvent the event key, if it is known without the body
+     */
+    @Nullable
+    String failedCondition(@Nullable String namedEvent) {
+        // What is read next shares the filter's pass over the body: the event key and the tenant, or else the fields.
+        List<Location> next = detection.locations();
+        if (next.isEmpty()) {
+            next = fields(namedEvent).stream()
+                    .flatMap(places -> Source.locations(places).stream())
+                    .toList();
+        }
+        EventFilter filter = new EventFilter(
+                conditions(), detection.body(), message.attributes(), detection.isBinaryModeOfEnvelope());
+        EventFilter.Rejection rejection = filter.rejection(
+                channel.config().mapping(Strings.nullToEmpty(namedEvent)).root(), next);
+        if (rejection == null) {
+            return null;
+        }
+        EventFilter.Condition condition = rejection.condition();
+        String doubt = rejection.doubt();
+        if (rejection.absent() && !isInSchema(condition)) {
+            doubt = warn.searchOnce(
+                    condition.option(),
+                    filter.names(),
+                    () -> filter.explainRenamed(condition, otherValues(namedEvent)));
+        }
+        if (doubt == null) {
+            return rejection.text();
+        }
+        String hint = rejection.text() + ", but " + doubt;
+        warn.filteredInDoubt(channel, message, condition.option(), hint);
+        return hint;
+    }
+
+    private List<EventFilter.Condition> conditions() {
+        List<EventFilter.Condition> conditions = new ArrayList<>();
+        for (ChannelConfig.FilterCondition condition : channel.config().eventFilter()) {
+            conditions.add(
+                    new EventFilter.Condition("eventFilter." + conditions.size(), condition.path(), condition.in()));
+        }
+        return conditions;
+    }
+
+    /** A path that the schema has was only left unset. */
+    private boolean isInSchema(EventFilter.Condition condition) {
+        SchemaDecoder schema = channel.schema();
+        return schema != null
+                && condition.paths().stream().allMatch(path -> path.startsWith("/") && schema.anyTypeHas(path));
+    }
+
+    /** Returns the places of the event key, the tenant and each field. */
+    private List<List<Source>> otherValues(@Nullable String namedEvent) {
+        String eventKey = namedEvent != null || detection.asksBeanForKey()
+                ? namedEvent
+                : ReadFailures.ifReadable(detection::eventKey).orElse(null);
+        List<List<Source>> values = new ArrayList<>(fields(eventKey));
+        detection.sources().forEach(source -> values.add(List.of(source)));
+        return values;
+    }
+
+    /** Returns the places of each field of an event. No bean is asked, because none must see a message for others. */
+    private List<List<Source>> fields(@Nullable String eventKey) {
+        if (eventKey == null || detection.asksBeanForTenant()) {
+            return List.of();
+        }
+        Mapping mapping = channel.config().mapping(eventKey);
+        return ReadFailures.ifReadable(() -> definitions.find(eventKey, detection.tenantId())).stream()
+                .flatMap(definition -> definition.model().getPayload().stream())
+                .map(field -> mapping.sources(field, detection.format() == BodyFormat.RAW))
+                .toList();
+    }
+}

@@ -1,0 +1,57 @@
+package io.github.flowablepubsub.pipeline;
+
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.MappingSettings;
+import io.github.flowablepubsub.reading.MappingAdvice;
+import java.util.Optional;
+import org.flowable.eventregistry.model.EventPayload;
+
+/** Finds the sections of a channel's {@code mapping} that decide how one event is read. */
+record SectionsInEffect(ChannelConfig config, String eventKey, EventDefinitions definitions) implements MappingAdvice {
+
+    @Override
+    public String sectionOfRoot() {
+        return own().filter(own -> own.root() != null).isPresent() ? ofEvent() : SHARED;
+    }
+
+    @Override
+    public String sectionOfPaths(EventPayload field) {
+        if (shared().filter(section -> section.needsOwnPaths(eventKey, field.getName()))
+                .isPresent()) {
+            return ofEvent();
+        }
+        boolean byName = !config.mapping(eventKey).fields().containsKey(field.getName());
+        return byName && isDeclaredDifferently(field) ? ofEvent() : SHARED;
+    }
+
+    /** Returns whether another event reads its field of this name from another place, which shared paths would replace. */
+    private boolean isDeclaredDifferently(EventPayload field) {
+        return config.onlyEvent() == null
+                && definitions
+                        .inUse()
+                        .map(event -> event.getPayload(field.getName()))
+                        .anyMatch(other -> other != null
+                                && (other.isHeader() != field.isHeader()
+                                        || other.isFullPayload() != field.isFullPayload()));
+    }
+
+    @Override
+    public String sectionOfRequired(EventPayload field) {
+        return shared().filter(section -> section.required().contains(field.getName()))
+                        .isPresent()
+                ? SHARED
+                : ofEvent();
+    }
+
+    private Optional<MappingSettings> shared() {
+        return Optional.ofNullable(config.mapping());
+    }
+
+    private Optional<MappingSettings> own() {
+        return shared().map(section -> section.events().get(eventKey));
+    }
+
+    private String ofEvent() {
+        return SHARED + ".events." + eventKey;
+    }
+}

@@ -1,0 +1,60 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The values of a message at some places. Fields and filter conditions both read their paths through it. */
+record Lookup(Map<String, String> attributes, Map<Location, Value> inBody) {
+
+    /** A value, and the place that has it. */
+    record Found(Source source, Value value) {}
+
+    /** How much of a value a place has, the least first. */
+    private enum Presence {
+        NULL,
+        BLANK,
+        NOT_SENT,
+        SENT
+    }
+
+    /** Looks up all places in at most one pass over the body. */
+    static Lookup of(Collection<Source> places, Body body, Map<String, String> attributes) {
+        List<Location> locations = Source.locations(places);
+        return new Lookup(attributes, locations.isEmpty() ? Map.of() : body.find(locations));
+    }
+
+    /** Returns the value at a place; null if the message has no such place. */
+    @Nullable
+    Value at(Source place) {
+        if (place.location() != null) {
+            return inBody.get(place.location());
+        }
+        String text = attributes.get(place.attribute());
+        return text == null ? null : Value.ofAttribute(text);
+    }
+
+    /**
+     * Returns the first of the places for which a value was sent. Failing that, returns the first with a default, with
+     * blank text, or with null, in this order. Returns null if the message has none of the places.
+     */
+    @Nullable
+    Found first(List<Source> places) {
+        Found best = null;
+        for (Source place : places) {
+            Value value = at(place);
+            if (value != null && (best == null || presence(value).compareTo(presence(best.value())) > 0)) {
+                best = new Found(place, value);
+            }
+        }
+        return best;
+    }
+
+    private static Presence presence(Value value) {
+        if (value.isEmpty()) {
+            return value.kind() == Kind.NULL ? Presence.NULL : Presence.BLANK;
+        }
+        return value.origin() == Value.Origin.SENT ? Presence.SENT : Presence.NOT_SENT;
+    }
+}

@@ -1,0 +1,30 @@
+package io.github.flowablepubsub.reading;
+
+import io.github.flowablepubsub.Internal;
+import org.flowable.eventregistry.model.EventPayload;
+
+/** Names the section of a channel file that advice about an event refers to: {@code mapping} or {@code mapping.events.KEY}. */
+@Internal
+public interface MappingAdvice {
+
+    /** The section that applies to all events of a channel. */
+    String SHARED = "mapping";
+
+    /** The advice for a message that has several items where the channel expects one event. */
+    String SPLIT = "to read each item, see docs/recipes.md#one-message-with-many-orders";
+
+    /** Returns the section in which a root takes effect. */
+    default String sectionOfRoot() {
+        return SHARED;
+    }
+
+    /** Returns the section in which paths for a field take effect, and take none away from another event. */
+    default String sectionOfPaths(EventPayload field) {
+        return SHARED;
+    }
+
+    /** Returns the section that makes a field required. */
+    default String sectionOfRequired(EventPayload field) {
+        return SHARED;
+    }
+}

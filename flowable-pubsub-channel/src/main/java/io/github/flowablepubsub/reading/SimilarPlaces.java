@@ -1,0 +1,114 @@
+package io.github.flowablepubsub.reading;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Splitter;
+import io.github.flowablepubsub.support.NearMiss;
+import io.github.flowablepubsub.support.Texts;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the places to which a publisher may have moved or renamed an absent value. It takes one pass over the body. */
+final class SimilarPlaces {
+
+    /**
+     * A place that resembles an expected one.
+     *
+     * @param existing the part of it that the message is known to have, in words
+     * @param path its path for a channel file; in JSON, {@code *} stands for an array's item or a masked name
+     * @param inList whether it is in the items of an array or in repeated elements
+     */
+    record Place(String existing, String path, boolean inList) {}
+
+    private final boolean xml;
+    private final FieldSearch search;
+    private final Set<String> undeclaredAttributes;
+    private final SimilarNames similarAttributes;
+
+    /**
+     * Searches the message.
+     *
+     * @param read the places that the channel reads, including the absent ones. None is similar to another
+     */
+    SimilarPlaces(FieldSearch search, List<Source> read, Body body, Set<String> attributes) {
+        this.xml = body instanceof XmlBody;
+        this.search = search;
+        undeclaredAttributes = new LinkedHashSet<>(attributes);
+        for (Source source : read) {
+            search.expect(steps(source));
+            undeclaredAttributes.remove(source.attribute());
+        }
+        similarAttributes = new SimilarNames(undeclaredAttributes);
+        body.search(search);
+    }
+
+    /** Words the proposal to add a path. The current ones stay first, so that messages which use them are still read. */
+    static String proposal(String option, List<String> current, String added) {
+        return Stream.concat(current.stream(), Stream.of(added))
+                .map(path -> TextNode.valueOf(path).toString())
+                .collect(Collectors.joining(", ", option + " to [", "]"));
+    }
+
+    /**
+     * Returns a similar name at one of the expected places; null if there is none.
+     *
+     * @param loosely whether a name may also differ in several letters
+     */
+    @Nullable
+    Place beside(List<Source> expected, boolean loosely) {
+        for (Source source : expected) {
+            String attribute = source.attribute() == null ? null : similarAttribute(source.attribute(), loosely);
+            FieldSearch.Miss miss = search.nearMiss(steps(source), loosely);
+            if (attribute != null) {
+                return inAttribute(attribute);
+            } else if (miss != null) {
+                return new Place(miss.existing(), miss.existing() + miss.rest(), false);
+            }
+        }
+        return null;
+    }
+
+    /** Returns the outermost member of the body that has a field's name; null if there is none. */
+    @Nullable
+    Place memberNamed(String field) {
+        String path = search.pathOf(field);
+        return path == null ? null : new Place(path, path, search.isInList(field));
+    }
+
+    @Nullable
+    Place attributeNamed(String field) {
+        String attribute = similarAttributes.equalTo(field);
+        return attribute == null ? null : inAttribute(attribute);
+    }
+
+    private @Nullable String similarAttribute(String name, boolean loosely) {
+        String similar = similarAttributes.of(name);
+        return similar == null && loosely
+                ? NearMiss.closest(name, undeclaredAttributes).orElse(null)
+                : similar;
+    }
+
+    private static Place inAttribute(String attribute) {
+        String name = Texts.printable(attribute);
+        return new Place("attribute " + name, Source.ATTRIBUTE + name, false);
+    }
+
+    /** Returns the steps from the top of the body; none for an attribute, or an XPath of more than plain steps. */
+    List<String> steps(Source source) {
+        Location location = source.location();
+        if (location == null) {
+            return List.of();
+        } else if (!xml) {
+            return Splitter.on('/').splitToStream(location.pointer()).skip(1).toList();
+        }
+        XmlPath path = XmlPath.parse(location.path());
+        return path == null
+                ? List.of()
+                : path.child(location.child()).steps().stream()
+                        .map(step -> step.replaceFirst("[^@]*:", ""))
+                        .toList();
+    }
+}

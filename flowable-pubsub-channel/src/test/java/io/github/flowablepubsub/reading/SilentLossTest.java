@@ -1,0 +1,238 @@
+package io.github.flowablepubsub.reading;
+
+import static io.github.flowablepubsub.reading.ReaderLab.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.pipeline.ReadResult;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Neither a filter nor a mapping drops a message, an item or a value without a report. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SilentLossTest {
+
+    private final ReaderLab lab = new ReaderLab();
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private ReaderLab.Channel channel(String fields, String options, String body) {
+        return lab.channel(fields, (body.startsWith("<") ? "'deserializerType': 'xml', " : "") + options);
+    }
+
+    private static String outcome(ReaderLab.Result read) {
+        if (read.reading() instanceof ReadResult.Filtered filtered) {
+            return "filtered: " + filtered.condition().replace('"', '\'');
+        }
+        return (read.parked() ? "parked: " : "passed: ") + read.text();
+    }
+
+    private static List<String> warnings(LogLines log) {
+        return log.all().stream().filter(line -> line.startsWith("WARN")).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            {'path': '/n', 'in': ['x', 2]} | {'n': [null, 'y', 2]} | passed
+            {'path': '/n', 'in': ['x']}, {'path': '/n', 'in': ['y']} | {'n': ['y', 'x']} | passed
+            {'path': '/n', 'in': ['x']}, {'path': '/n', 'in': ['y']} | {'n': ['x']} | filtered: /n is none of [y]
+            {'path': '/n', 'in': ['x']} | {'n': []} | filtered
+            {'path': '/n', 'in': ['x']} | {'n': [['x']]} | parked
+            {'path': '/n', 'in': ['x']} | {'n': {'code': 'x'}} | parked
+            {'path': '/d/n', 'in': ['x']} | {'d': {'m': ['x'], 'n': ['y']}} | filtered
+            {'path': '/data/n', 'in': ['x']} | {'specversion': '1.0', 'data_base64': 'eyJuIjpbIngiXX0='} | passed
+            {'path': '/o/n', 'in': ['x']} | <o><n>y</n><n> x </n></o> | passed
+            {'path': '//n/@t', 'in': ['x']} | <o><n t='y'/><n t='x'/></o> | passed
+            {'path': '/o/n', 'in': ['x']} | <o><n>y</n><n>z</n></o> | filtered
+            {'path': '/o/n', 'in': ['x']} | <o><n><i>x</i><i>z</i></n></o> | parked
+            {'path': '/n'} | 'text' | parked
+            {'path': '/orders/n'} | {'orders': [{'n': 1}]} | parked: The filter can't check /orders/n, because /orders is an array
+            {'path': '/d/n'} | {'d': 'e30='} | parked
+            {'path': '/customer/n'} | {'customer': 'c-1'} | filtered
+            {'path': '/metadata/n'} | {'metadata': []} | filtered
+            {'path': '/0/n'} | [{'m': 1}] | filtered
+            {'path': '/n'}, {'path': 'attribute:ours'} | [1] | filtered: attribute:ours
+            {'path': '/o/n > 1'} | <o><n>1</n></o> | filtered: /o/n > 1 is false
+            {'path': '/o/n > 1', 'in': [false]} | <o><n>1</n></o> | passed
+            {'path': 'count(/o/m)'} | <o><n>1</n></o> | filtered
+            {'path': 'normalize-space(/o/m)'} | <o><n>1</n></o> | filtered
+            {'path': '/o/n'} | <o><n>false</n></o> | passed
+            {'path': ['/o/m = 1', '/o/n = 1']} | <o><n>1</n></o> | passed
+            {'path': ['/m', '/n'], 'in': ['x']} | {'m': '', 'n': 'x'} | passed
+            {'path': ['/m', '/n'], 'in': ['x']} | {'m': 'y', 'n': 'x'} | filtered: /m or /n is none of [x]
+            """)
+    void conditions(String conditions, String body, String expected) {
+        var channel = channel("a:long", "'mapping': {'root': '/d'}, 'eventFilter': [" + conditions + "]", body);
+
+        assertThat(outcome(channel.read(body))).startsWith(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            /salesChannel | {'sales_channel': 'secret'} | set eventFilter.0.path to ['/salesChannel', '/sales_channel']
+            /o/salesChannel | <o><SalesChannel>secret</SalesChannel></o> | /o/SalesChannel exists
+            /metaData/shop | {'meta_data': {'shop': 1}} | '/meta_data/shop']
+            attribute:sourceApp | {} | attribute source_app exists
+            /orderId | {'order_id': 1} | /order_id exists
+            /order | {'orderId': 1} |
+            /salesChannel | {'salesChannel': null, 'sales_channel': 1} |
+            /subscriptionNotification | {'testNotification': {}} |
+            """)
+    void anAbsentPathBesideASimilarNameWarnsOnce(String path, String body, String expected) {
+        var channel = channel(
+                "orderId:string",
+                "'mapping': {'fields': {'orderId': ['/orderId', '/order_id']}}, 'eventFilter': [{'path': '" + path
+                        + "'}]",
+                body);
+        try (LogLines log = new LogLines()) {
+            channel.read(body.startsWith("<") ? "<o/>" : "{}");
+            for (int i = 0; i < 2; i++) {
+                assertThat(outcome(channel.read(json(body).getBytes(UTF_8), Map.of("source_app", "secret"))))
+                        .startsWith("filtered")
+                        .contains(expected == null ? path : expected)
+                        .doesNotContain("secret");
+            }
+            assertThat(warnings(log)).hasSize(expected == null ? 0 : 1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'root': '/orders/0' | {'orders': [{'k': 1, 'a': 2}, {}]} | 1
+            'root': '/orders/0' | {'orders': [{'k': 1, 'a': 2}]} | 0
+            'root': '/0/order' | [{'order': {'k': 1, 'a': 2}}, {}] | 1
+            'root': '/orders/0' | {'orders': {'0': {'k': 1, 'a': 2}, '1': {}}} | 0
+            'root': '/all/o[1]' | <all><o><k>1</k><a>2</a></o><o/></all> | 1
+            'root': '(//o)[last()]' | <all><o/><o><k>1</k><a>2</a></o></all> | 1
+            'root': '/all/o[1]' | <all><o><k>1</k><a>2</a></o><sum/></all> | 0
+            'root': '/all/o[@main]' | <all><o main='1'><k>1</k><a>2</a></o><o/></all> | 0
+            'fields': {'k': '/orders/0/id', 'a': '/orders/0/sum'} | {'orders': [{'id': 1, 'sum': 2}, {}]} | 1
+            'fields': {'k': '/all/o[1]/k', 'a': '/all/o[1]/a'} | <all><o><k>1</k><a>2</a></o><o/></all> | 1
+            'fields': {'a': '/lines/0/sum'} | {'k': 1, 'lines': [{'sum': 2}, {}]} | 0
+            'fields': {'k': '/0', 'a': '/1'} | [1, 2] | 0
+            """)
+    void readingOneOfSeveralItemsWarns(String mapping, String body, int expected) {
+        var channel = channel("k:string:key a:long", "'mapping': {" + mapping + "}", body);
+        try (LogLines log = new LogLines()) {
+            assertThat(channel.read(body).text()).isEqualTo("{k=1, a=2}");
+            channel.read(body);
+
+            assertThat(warnings(log)).hasSize(expected).allMatch(line -> line.contains("docs/recipes.md"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'orders': [{'k': 1}]}", "[{'k': 1}]", "<all><o><k>1</k></o><o><k>2</k></o></all>"})
+    void theAdviceForABatchIsTheRecipe(String body) {
+        var channel = channel("k:string:key", "'mapping': {'required': ['k']}", body);
+
+        assertThat(channel.read(body).problem()).contains("docs/recipes.md").doesNotContain("mapping.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            {'k': '', 'a': 'x'} | parked: The required field k is empty; fix the publisher or mapping.events.
+            <o><k> </k><a>x</a></o> | parked: The required field k is empty
+            {'k': '1', 'a': ''} | passed: {k=1, a=}
+            """)
+    void onlyARequiredKeyMustNotBeEmpty(String body, String expected) {
+        var channel =
+                channel("k:string:key a:string", "'mapping': {'events': {'EVENT': {'required': ['k', 'a']}}}", body);
+
+        assertThat(outcome(channel.read(body))).startsWith(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            {'cents': 900, 'items': ['x'], 'settled': true} | {a=900, b=['x'], c=true}
+            {'amount': 7, 'cents': 900, 'lines': ['y'], 'items': ['x']} | {a=7, b=['y'], c=false}
+            {'settled': true} | {a=0, b=[], c=true}
+            """)
+    void aProtobufDefaultGivesWayToALaterPath(String body, String expected) {
+        String schema = SchemaFiles.resource(
+                SchemaFiles.proto(
+                        "proto3",
+                        "Order: int64 amount 1, int64 cents 2, repeated string lines 3, repeated string items 4, bool paid 5, bool settled 6"));
+        var channel = lab.channel(
+                "a:long b:json c:boolean",
+                """
+                'deserializerType': 'protobuf', 'schema': {'resource': '%s', 'encoding': 'json'},
+                'mapping': {'required': ['a'],
+                  'fields': {'a': ['/amount', '/cents'], 'b': ['/lines', '/items'], 'c': ['/paid', '/settled']}}
+                """
+                        .formatted(schema));
+
+        assertThat(channel.read(body).text()).isEqualTo(expected);
+    }
+
+    @Test
+    void anAvroDefaultGivesWay_butAZeroThatWasSentDoesNot() {
+        String cents = "{'name': 'cents', 'type': 'long'}";
+        String main = SchemaFiles.resource(
+                SchemaFiles.avro("shop", "{'name': 'amount', 'type': 'long', 'default': 0}, " + cents));
+        var channel = lab.channel(
+                "a:long",
+                """
+                'deserializerType': 'avro', 'mapping': {'fields': {'a': ['/amount', '/cents']}},
+                'schema': {'resource': '%s', 'encoding': 'json', 'revisionId': 'r1', 'revisions': {'r2': '%s'}}
+                """
+                        .formatted(main, SchemaFiles.resource(SchemaFiles.avro("shop", cents))));
+
+        assertThat(channel.read(json("{'cents': 9}").getBytes(UTF_8), Map.of("googclient_schemarevisionid", "r2"))
+                        .text())
+                .isEqualTo("{a=9}");
+        assertThat(channel.read("{'amount': 0, 'cents': 9}").text()).isEqualTo("{a=0}");
+    }
+
+    @Test
+    void theTenantAttributeTakesPrecedence_andAMessageWithoutATenantIsUnreadable() {
+        var channel = lab.channel(
+                "a:long",
+                "'tenantIdAttribute': 'shop', 'channelEventTenantIdDetection': {'jsonPointerExpression': '/t'}");
+        String event = channel.registered().id().key();
+        byte[] body = json("{'t': 'south'}").getBytes(UTF_8);
+
+        assertThat(channel.read(body, Map.of("shop", "north")).reading())
+                .isEqualTo(new ReadResult.UnknownEvent(event, "north"));
+        assertThat(channel.read(body).reading()).isEqualTo(new ReadResult.UnknownEvent(event, "south"));
+        assertThat(List.of(
+                        channel.read("{}"),
+                        channel.read(body, Map.of("shop", " ")),
+                        channel.read(body, Map.of("shop", "a\0b"))))
+                .allSatisfy(read -> assertThat(read.problem()).contains("tenantIdAttribute (shop"));
+        assertThatThrownBy(() ->
+                        lab.channel("a:long", "'tenantIdAttribute': 'shop', 'pipelineDelegateExpression': '${p}'"))
+                .hasStackTraceContaining("tenantIdAttribute: has no effect");
+    }
+}
