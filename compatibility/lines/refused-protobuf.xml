@@ -12,7 +12,7 @@
   <properties>
     <flowable.starter>flowable-spring-boot-starter-process</flowable.starter>
     <test>RefusalCheck</test>
-    <refusal>protobuf-java is 3.25.5 (the client asks for 4.</refusal>
+    <refusal>can't start: import com.google.cloud:libraries-bom</refusal>
   </properties>
 
   <dependencyManagement>

@@ -57,7 +57,7 @@ public final class ClientCheck {
         if (linkageError != null) {
             // Without a cause, or Spring Boot would print its own analysis of the error instead of this text.
             throw new IllegalStateException(
-                    "The Pub/Sub channel can't start: " + linkageError + "; " + Libraries.adviceForClient());
+                    "The Pub/Sub channel can't start: " + Libraries.adviceForClient() + ". Cause: " + linkageError);
         }
     }
 

@@ -2,20 +2,13 @@ package io.github.flowablepubsub.version;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Causes;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the application's libraries with what the plugin and Google's client need. It reads versions from the names
@@ -23,8 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 @Internal
 public final class Libraries {
-
-    private static final Logger log = LoggerFactory.getLogger(Libraries.class);
 
     /**
      * The oldest version of a library that works.
@@ -45,12 +36,6 @@ public final class Libraries {
 
     private static final String NUMBER = "(\\d{1,9}(?:\\.\\d{1,9})+)";
 
-    /** Google publishes this POM with all transitive dependencies and their versions. */
-    private static final String CLIENT_POM = "META-INF/maven/com.google.cloud/google-cloud-pubsub/pom.xml";
-
-    private static final Pattern DEPENDENCY = Pattern.compile(
-            "<artifactId>([^<]+)</artifactId>\\s*<version>" + NUMBER + "[^<]*</version>\\s*<scope>compile<");
-
     private Libraries() {}
 
     /**
@@ -65,11 +50,7 @@ public final class Libraries {
 
     static void requireSupported(boolean withClient, ClassLoader app) {
         String older = (withClient ? Stream.concat(JSON.stream(), CLIENT.stream()) : JSON.stream())
-                .flatMap(need -> older(
-                        Stream.ofNullable(app.getResource(need.type() + ".class")),
-                        need.artifact(),
-                        "needs",
-                        need.version()))
+                .flatMap(need -> older(need, app))
                 .collect(Collectors.joining(", "));
         if (!older.isEmpty()) {
             FlowableVersion.requireSupported(); // newer libraries would not help then
@@ -85,37 +66,22 @@ public final class Libraries {
         return Causes.include(failure, LinkageError.class);
     }
 
-    /** Returns how to fix a linkage error in Google's client, with the libraries that are older than it asks for. */
+    /** Returns how to fix a linkage error in Google's client. */
     public static String adviceForClient() {
-        String older = olderThanClientAsks(Libraries.class.getClassLoader());
-        return "the app's libraries do not fit Google's Pub/Sub client. Import its BOM, com.google.cloud:libraries-bom,"
-                + " ahead of other BOMs, and remove older pins"
-                + (older.isEmpty() ? "" : ". The cause is probably one of these: " + older);
+        return "import com.google.cloud:libraries-bom ahead of other BOMs, and remove the versions of single Google"
+                + " libraries, because the app's libraries do not fit Google's Pub/Sub client. See \"Other Google"
+                + " libraries\" in docs/deployment.md";
     }
 
-    private static String olderThanClientAsks(ClassLoader app) {
-        try (InputStream pom = app.getResourceAsStream(CLIENT_POM)) {
-            List<URL> jars = Collections.list(app.getResources("META-INF/MANIFEST.MF"));
-            return DEPENDENCY
-                    .matcher(pom == null ? "" : new String(pom.readAllBytes(), StandardCharsets.UTF_8))
-                    .results()
-                    .flatMap(need -> older(jars.stream(), need.group(1), "the client asks for", need.group(2)))
-                    .collect(Collectors.joining(", "));
-        } catch (IOException e) {
-            log.debug("Can't compare the application's jars with the POM of Google's client", e);
-            return "";
-        }
-    }
-
-    /** Describes the first of the files' jars that is named after the artifact, if it is older than the minimum. */
-    private static Stream<String> older(Stream<URL> files, String artifact, String verb, String minimum) {
-        Pattern jar = Pattern.compile("/" + Pattern.quote(artifact) + "-" + NUMBER + "[^/]*\\.jar!?/");
-        return files.map(file -> jar.matcher(file.toString()))
+    /** Describes the library, if its jar is named after the artifact and is older than the minimum. */
+    private static Stream<String> older(Need need, ClassLoader app) {
+        Pattern jar = Pattern.compile("/" + Pattern.quote(need.artifact()) + "-" + NUMBER + "[^/]*\\.jar!?/");
+        return Stream.ofNullable(app.getResource(need.type() + ".class"))
+                .map(file -> jar.matcher(file.toString()))
                 .filter(Matcher::find)
-                .limit(1)
                 .map(name -> name.group(1))
-                .filter(version -> Arrays.compare(numbers(version), numbers(minimum)) < 0)
-                .map(version -> "%s is %s (%s %s or later)".formatted(artifact, version, verb, minimum));
+                .filter(version -> Arrays.compare(numbers(version), numbers(need.version())) < 0)
+                .map(version -> "%s is %s (needs %s or later)".formatted(need.artifact(), version, need.version()));
     }
 
     private static int[] numbers(String version) {
