@@ -11,5 +11,6 @@
   <modules>
     <module>boot-2.7</module>
     <module>boot-3.2</module>
+    <module>boot-3.5</module>
   </modules>
 </project>

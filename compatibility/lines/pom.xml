@@ -12,12 +12,14 @@
     <module>app-7.1.0-mysql.xml</module>
     <module>app-6.8.0.xml</module>
     <module>app-6.8.1.xml</module>
+    <module>app-6.8.1-process.xml</module>
     <module>app-7.0.0.xml</module>
     <module>app-7.0.1.xml</module>
     <module>app-7.1.0.xml</module>
     <module>app-7.2.0.xml</module>
     <module>own-engine.xml</module>
     <module>own-engine-with-starter.xml</module>
+    <module>own-engine-with-full-starter.xml</module>
     <module>refused-boot.xml</module>
     <module>refused-jackson.xml</module>
     <module>refused-guava.xml</module>

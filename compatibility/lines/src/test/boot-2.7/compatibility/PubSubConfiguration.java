@@ -3,9 +3,11 @@ package compatibility;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
-import org.flowable.app.spring.SpringAppEngineConfiguration;
-import org.flowable.spring.SpringProcessEngineConfiguration;
-import org.flowable.spring.boot.EngineConfigurationConfigurer;
+import java.util.Set;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -36,16 +38,21 @@ class PubSubConfiguration {
                 .setAutoStart(false));
     }
 
+    /** Adds the plugin to the process engine, and to the app engine if the app has one. */
     @Bean
-    EngineConfigurationConfigurer<SpringProcessEngineConfiguration> pubSubInProcessEngine(
-            PubSubEngineConfigurator pubSub) {
-        return engine -> engine.addConfigurator(pubSub);
-    }
-
-    // Only with the app engine, which flowable-spring-boot-starter includes.
-    @Bean
-    EngineConfigurationConfigurer<SpringAppEngineConfiguration> pubSubInAppEngine(PubSubEngineConfigurator pubSub) {
-        return engine -> engine.addConfigurator(pubSub);
+    static BeanPostProcessor pubSubInEngines(ObjectProvider<PubSubEngineConfigurator> pubSub) {
+        Set<String> engines = Set.of(
+                EngineConfigurationConstants.KEY_PROCESS_ENGINE_CONFIG,
+                EngineConfigurationConstants.KEY_APP_ENGINE_CONFIG);
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof AbstractEngineConfiguration engine && engines.contains(engine.getEngineCfgKey())) {
+                    engine.addConfigurator(pubSub.getObject());
+                }
+                return bean;
+            }
+        };
     }
 
     @Bean

@@ -6,6 +6,7 @@ import javax.sql.DataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -30,6 +31,7 @@ class EngineConfiguration {
     }
 
     @Bean(destroyMethod = "close")
+    @ConditionalOnMissingClass("org.flowable.app.engine.AppEngine")
     ProcessEngine processEngine(
             SpringProcessEngineConfiguration configuration,
             ObjectProvider<PubSubEngineConfigurator> pubSub,

@@ -9,7 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The build snippets in docs/versions.md are parts of files that CI builds. An ellipsis stands for anything. */
+/** The build snippets in the manual are parts of files that CI builds. An ellipsis stands for anything. */
 class RecipesTest {
 
     private static final Pattern SNIPPET =
@@ -17,8 +17,9 @@ class RecipesTest {
 
     @Test
     void eachBuildSnippetIsPartOfTheFilesThatItNames() throws IOException {
-        List<MatchResult> snippets =
-                SNIPPET.matcher(read("docs/versions.md")).results().toList();
+        List<MatchResult> snippets = SNIPPET.matcher(read("docs/versions.md") + read("docs/deployment.md"))
+                .results()
+                .toList();
 
         assertThat(snippets).isNotEmpty();
         for (MatchResult snippet : snippets) {
