@@ -118,7 +118,7 @@ public class Correlator {
             }
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
-                ReadResult withBody = reader.readWithBody(channel, message);
+                ReadResult withBody = pending.parsed().resultWithBody();
                 locks.beginSearch(message);
                 found = underLocks(
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);

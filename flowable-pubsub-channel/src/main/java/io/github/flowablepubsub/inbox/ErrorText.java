@@ -3,6 +3,7 @@ package io.github.flowablepubsub.inbox;
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,21 @@ public record ErrorText(String summary, String details) {
     /** The ISO 8601 durations in the summaries that earlier releases wrote. */
     private static final Pattern LEGACY_DURATION = Pattern.compile(
             "(?<=time to live of |Given up after )PT(?=\\d)(\\d{1,9}H)?(\\d{1,2}M)?(\\d{1,2}(\\.\\d{1,9})?S)?(?<=[HMS])");
+
+    /** Tells the note of a delivered message from the error of an earlier attempt. */
+    private static final String NOTE = "Note: ";
+
+    private static final int MAX_NOTE = 1500;
+
+    /** Creates the text for a message that was delivered, but deserves an operator's attention. */
+    public static ErrorText ofNote(String note) {
+        return new ErrorText(NOTE + Texts.storable(note, MAX_NOTE), "");
+    }
+
+    /** Returns the text of {@link #ofNote}; null if this is an error. */
+    public @Nullable String note() {
+        return summary.startsWith(NOTE) ? summary.substring(NOTE.length()) : null;
+    }
 
     /** Reads a stored error. Text of unknown origin counts as details. */
     public static ErrorText parse(@Nullable String reason, @Nullable String error) {

@@ -19,6 +19,7 @@ public final class ParsedMessage {
     private final Incoming message;
 
     private @Nullable ReadResult result;
+    private @Nullable String note;
 
     /** The value of {@link EventDefinitions#changes} before the message was read. */
     private long changes;
@@ -45,9 +46,24 @@ public final class ParsedMessage {
     public ReadResult result() {
         if (result == null || !isCurrent(result)) {
             changes = definitions.changes();
-            result = reader.readUnfiltered(channel, message);
+            result = noting(reader.readUnfiltered(channel, message));
         }
         return result;
+    }
+
+    /** Returns what {@link MessageReader#readWithBody} returns. Fetches the body each time. */
+    public ReadResult resultWithBody() {
+        return noting(reader.readWithBody(channel, message));
+    }
+
+    /** Returns the {@linkplain ReadResult.Events#note note} of the last reading, without reading again. */
+    public @Nullable String note() {
+        return note;
+    }
+
+    private ReadResult noting(ReadResult reading) {
+        note = reading instanceof ReadResult.Events read ? read.note() : null;
+        return reading;
     }
 
     private boolean isCurrent(ReadResult known) {

@@ -89,6 +89,11 @@ public record RowChange(
                 state, reason, nextAttempt, expiresAt, time, error, waiting, raisesAlert, awaited, triggered);
     }
 
+    public RowChange withError(String text) {
+        return new RowChange(
+                state, reason, nextAttempt, expiresAt, failedSince, text, waiting, raisesAlert, awaited, triggered);
+    }
+
     public RowChange at(OffsetDateTime time) {
         return new RowChange(
                 state, reason, time, expiresAt, failedSince, error, waiting, raisesAlert, awaited, triggered);
