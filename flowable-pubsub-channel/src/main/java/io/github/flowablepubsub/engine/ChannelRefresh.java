@@ -5,8 +5,10 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -20,6 +22,7 @@ final class ChannelRefresh {
     private static final Logger log = LoggerFactory.getLogger(PubSubRuntime.class);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final Components node;
     private final EventRegistryEngineConfiguration registry;
@@ -53,6 +56,20 @@ final class ChannelRefresh {
     void refreshSoon() {
         schedule(this::refresh, Duration.ZERO);
         schedule(Threads.surviving(this::reportOtherSchemas), Duration.ZERO);
+    }
+
+    /**
+     * Refreshes on another thread, which sees nothing of the caller's transaction, and waits for it. If that takes too
+     * long, the caller goes on with the channels that the node knows.
+     */
+    void refreshAndWait() {
+        try {
+            node.scheduler.submit(this::refresh).get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            log.debug("The deployed channels were not read", e);
+        }
     }
 
     /** Reports the channels in other tenants' schemas as unusable. Runs on the plugin's threads, apart from a refresh. */

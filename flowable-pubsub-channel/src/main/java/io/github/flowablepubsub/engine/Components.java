@@ -91,6 +91,9 @@ final class Components {
     final InstanceMonitor monitor;
     final TableState table;
 
+    /** Makes the node use the channels that are deployed now. Set by the runtime, which is built after these parts. */
+    volatile Runnable refreshChannels = () -> {};
+
     Components(
             PubSubSettings settings,
             ChannelRegistry channels,
@@ -165,6 +168,7 @@ final class Components {
         inbox = new PubSubInboxService(
                 transactions,
                 channels,
+                () -> refreshChannels.run(),
                 new MessageRepair(
                         transactions,
                         channels,

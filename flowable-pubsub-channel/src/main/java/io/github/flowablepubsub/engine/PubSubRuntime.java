@@ -60,6 +60,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         this.publisher = publisher;
         this.warnings = warnings;
         this.channels = new ChannelRefresh(node, registry, warnings, this::isRunning);
+        node.refreshChannels = channels::refreshAndWait;
     }
 
     /** Starts the plugin, unless {@link PubSubSettings#setAutoStart} has switched that off. Flowable calls this. */

@@ -64,6 +64,10 @@ public final class PubSubInboxService {
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
+
+    /** Runs before a message is read anew, because the node follows a deployment only asynchronously. */
+    private final Runnable refreshChannels;
+
     private final MessageRepair repair;
     private final MessageEditor editor;
     private final MessageEntry entry;
@@ -75,6 +79,7 @@ public final class PubSubInboxService {
     public PubSubInboxService(
             InboxTransactions transactions,
             ChannelRegistry channels,
+            Runnable refreshChannels,
             MessageRepair repair,
             MessageEditor editor,
             MessageEntry entry,
@@ -83,6 +88,7 @@ public final class PubSubInboxService {
             ModelCheck modelCheck) {
         this.transactions = transactions;
         this.channels = channels;
+        this.refreshChannels = refreshChannels;
         this.repair = repair;
         this.editor = editor;
         this.entry = entry;
@@ -142,7 +148,7 @@ public final class PubSubInboxService {
 
     /**
      * Counts the unfinished messages that match the filter by event, state and reason, largest count first. Counts up to
-     * {@value InboxGroups#LIMIT} messages for each state.
+     * {@value InboxGroups#LIMIT} messages for each state. With {@link InboxFilter#FILTERED}, it counts those that can be retried.
      *
      * @throws IllegalArgumentException if the filter names only final states
      */
@@ -152,7 +158,7 @@ public final class PubSubInboxService {
 
     /**
      * Returns the ids of the unfinished messages that match the filter now, for {@link #retrySelected} and
-     * {@link #discardSelected}.
+     * {@link #discardSelected}. With {@link InboxFilter#FILTERED}, it returns those that can be retried.
      *
      * @param newest true for newest first, as a discard needs them; false for oldest first
      * @throws IllegalArgumentException if the filter names only final states
@@ -262,11 +268,15 @@ public final class PubSubInboxService {
      * Retries a parked, waiting or failing message as if it were new, with a new time to live and its failures
      * forgotten. Returns when the message is open; the delivery follows asynchronously.
      *
+     * <p>A message that {@code eventFilter} has discarded can also be retried, as long as its body is kept. The current
+     * filter and deduplication then apply to it.
+     *
      * @param why the reason for the audit trail; may be null
-     * @return {@link RepairResult.Refused} if the message is finished, held back, or already due
+     * @return {@link RepairResult.Refused} if the message is otherwise finished, held back, or already due
      * @throws IllegalArgumentException if the actor is blank
      */
     public RepairResult retry(Seen seen, String actor, @Nullable String why) {
+        refreshChannels.run();
         return repair.retry(
                 seen, new OperatorAction(OperatorAction.Kind.RETRY, actor, why), MessageRepair.LOCK_TIMEOUT);
     }
@@ -278,6 +288,7 @@ public final class PubSubInboxService {
      * @return empty if there is no such row
      */
     public Optional<EditPreview> preview(long id, byte[] body, Map<String, String> attributes) {
+        refreshChannels.run();
         return get(id).map(row -> {
             EditPreview preview = transactions.call(session -> editor.preview(row, InboxContent.of(body, attributes)));
             String from = row.correlationKey();
@@ -289,11 +300,13 @@ public final class PubSubInboxService {
 
     /**
      * Shows how a channel would read a new message, and who would receive it now. Stores and triggers nothing. The
-     * channel's beans are called, except for a claim check. Deduplication and older messages are not considered.
+     * channel's beans are called, except for a claim check. Deduplication and older messages are not considered. It uses the
+     * files that are deployed now.
      *
      * @throws IllegalArgumentException if this node does not know the channel
      */
     public EditPreview preview(ChannelId channel, byte[] body, Map<String, String> attributes) {
+        refreshChannels.run();
         RegisteredChannel known = control.known(channel);
         return transactions.call(session -> editor.preview(session, known, InboxContent.of(body, attributes)));
     }
@@ -309,6 +322,7 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the actor or the reason is blank
      */
     public RepairResult editAndRetry(Seen seen, byte[] body, Map<String, String> attributes, String actor, String why) {
+        refreshChannels.run();
         return repair.edit(seen, editor, InboxContent.of(body, attributes), actor, why);
     }
 
@@ -346,6 +360,7 @@ public final class PubSubInboxService {
      */
     public RepairResult enter(
             ChannelId channel, String id, byte[] body, Map<String, String> attributes, String actor, String why) {
+        refreshChannels.run();
         return entry.enter(
                 control.known(channel),
                 inboundChannels(),
@@ -443,13 +458,15 @@ public final class PubSubInboxService {
      * delivered page by page, so that new messages do not wait behind thousands of old ones. Messages that are stored
      * during the call are left out, and one whose key stays busy for 200 milliseconds is skipped.
      *
-     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored
+     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored,
+     *     except in {@link InboxFilter#FILTERED}
      * @param after {@link InboxBulk#next()} of the previous call; 0 for the first call
      * @param why the reason for the audit trail; may be null
      * @throws IllegalArgumentException if the filter names no channel or only final states, if {@code max} is below 1,
      *     or if a message matches and the actor is blank
      */
     public InboxBulk retryAll(InboxFilter filter, long after, int max, String actor, @Nullable String why) {
+        refreshChannels.run();
         return bulk(OperatorAction.Kind.RETRY, filter, actor, why).all(after, max);
     }
 
@@ -472,7 +489,8 @@ public final class PubSubInboxService {
      * Retries those of the given messages that still match the filter, oldest first. The others are reported as
      * {@link RepairResult.NotAsSeen}.
      *
-     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored
+     * @param filter must name a channel, or {@link InboxFilter#ANY_CHANNEL}; its final states are ignored,
+     *     except in {@link InboxFilter#FILTERED}
      * @param operation {@link InboxBulk#operation()} of the previous call, to continue its line of the audit trail; null
      *     for the first call
      * @param why the reason for the audit trail; may be null
@@ -481,6 +499,7 @@ public final class PubSubInboxService {
      */
     public InboxBulk retrySelected(
             InboxFilter filter, Collection<Long> ids, @Nullable Long operation, String actor, @Nullable String why) {
+        refreshChannels.run();
         return bulk(OperatorAction.Kind.RETRY, filter, actor, why).selected(ids, operation);
     }
 

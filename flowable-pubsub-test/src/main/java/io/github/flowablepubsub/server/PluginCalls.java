@@ -21,8 +21,22 @@ record PluginCalls(ProcessEngine engine) {
 
     MessagePreview preview(String channelKey, byte[] body, Map<String, String> attributes) {
         Object service = service();
-        List<?> channels = ((Collection<?>) Objects.requireNonNull(get(service, "inboundChannels")))
-                .stream().filter(id -> channelKey.equals(get(id, "key"))).toList();
+        List<?> channels = channels(service, channelKey);
+        try {
+            return preview(service, channels, channelKey, body, attributes);
+        } catch (IllegalArgumentException unknownChannel) {
+            // The preview has made the node read the deployed channels, so it may know a tenant's channel now.
+            return preview(service, channels(service, channelKey), channelKey, body, attributes);
+        }
+    }
+
+    private static List<?> channels(Object service, String key) {
+        return ((Collection<?>) Objects.requireNonNull(get(service, "inboundChannels")))
+                .stream().filter(id -> key.equals(get(id, "key"))).toList();
+    }
+
+    private static MessagePreview preview(
+            Object service, List<?> channels, String channelKey, byte[] body, Map<String, String> attributes) {
         Object preview = call(() -> {
             Class<?> id = Class.forName(CHANNEL_ID, true, service.getClass().getClassLoader());
             Object channel = channels.size() == 1
