@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -67,7 +68,7 @@ public final class Decision {
         Reason reason = outcome.reason();
         return switch (reason) {
             case UNIQUE_INSTANCE_EXISTS -> RowChange.done(reason);
-            case FILTERED -> RowChange.discarded(reason, null);
+            case FILTERED -> RowChange.discarded(reason, FilterVerdict.error(null)); // only a bean drops it this late
             case NO_MATCH, NO_EVENT_DEFINITION ->
                 outcome.receiverPending()
                         ? waitForReceiver(outcome, facts, policy)

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.delivery;
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -59,8 +60,8 @@ public final class Rekeying {
         KeyReader keys = new KeyReader(reader, row.eventKey());
         String pubsubOrderingKey = Strings.nullToEmpty(row.orderingKey());
         KeyReader.Result read = keys.read(channel, message, pubsubOrderingKey);
-        if (read.reading() instanceof ReadResult.Filtered) {
-            return new Rejected(RowChange.discarded(Reason.FILTERED, null));
+        if (read.reading() instanceof ReadResult.Filtered filtered) {
+            return new Rejected(RowChange.discarded(Reason.FILTERED, FilterVerdict.error(filtered.condition())));
         }
         // An unreadable message is parked here: the filter may be what fails, and must not be bypassed.
         Result unchanged = read.reading() instanceof ReadResult.Unreadable unreadable

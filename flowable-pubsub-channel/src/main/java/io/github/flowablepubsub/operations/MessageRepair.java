@@ -106,8 +106,14 @@ public final class MessageRepair {
     RepairResult retry(Seen seen, OperatorAction action, Duration timeout) {
         String by = action.actor();
         Operation opened = (session, row, locks) -> {
+            String obstacle = FilteredMessages.includes(row)
+                    ? FilteredMessages.obstacle(
+                            row, channels.find(row.channel()).orElse(null))
+                    : null;
             boolean due = row.nextAttempt() == null || !row.nextAttempt().isAfter(row.now());
-            if (row.heldBack()) {
+            if (obstacle != null) {
+                throw refused(row, obstacle);
+            } else if (row.heldBack()) {
                 throw refused(
                         row,
                         "It is held back by an older message of its key, and goes on when that one is finished: see to that"
@@ -127,6 +133,7 @@ public final class MessageRepair {
         OperatorAction action = new OperatorAction(OperatorAction.Kind.EDIT, actor, why);
         String by = action.actor();
         Work edited = (session, row, locks) -> {
+            requireUnfinished(row);
             // The guarded update comes first: it locks the row against a wake-up or another operator. HELD_BACK is
             // dropped, because with that reason the message would not get a full time to live.
             Reason reason = row.heldBack() ? null : Reason.named(row.reason());
@@ -303,6 +310,9 @@ public final class MessageRepair {
             Operation operation,
             Consumer<InboxMessage> committed) {
         Work work = (session, row, locks) -> {
+            if (to != MessageState.OPEN || !FilteredMessages.includes(row)) {
+                requireUnfinished(row);
+            }
             RowChange change = operation.of(session, row, locks);
             write(session, row, change, action.actor());
             action.audit(
@@ -378,13 +388,17 @@ public final class MessageRepair {
         }
         if (row == null || !row.seen().equals(seen)) {
             throw notAsSeen(session, seen.id());
-        } else if (row.state().successors().isEmpty()) {
-            throw refused(row, "It is " + Explanation.word(row.state()) + ", which is final");
         }
         Changed changed = work.apply(session, row, locks);
         Lane left = row.lane();
         channels.find(left.channel()).ifPresent(channel -> LaneOrder.release(session, left, channel));
         return changed;
+    }
+
+    private static void requireUnfinished(InboxMessage row) {
+        if (row.state().successors().isEmpty()) {
+            throw refused(row, "It is " + Explanation.word(row.state()) + ", which is final");
+        }
     }
 
     private static void write(InboxSession session, InboxMessage row, RowChange change, String by) {

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Keys;
@@ -133,6 +134,7 @@ public final class InboxSession {
      * @return false if the row has changed since it was read; the caller must roll back
      */
     public boolean change(InboxRow row, RowChange change) {
+        requireTransition(row.id(), MessageState.OPEN, change.state());
         Long successor = row.successor();
         if (change.state() != MessageState.OPEN && successor != null && successor != 0) {
             inbox().schedule(successor);
@@ -149,6 +151,9 @@ public final class InboxSession {
      * @return false if the row has changed since it was read; nothing is written then
      */
     public boolean change(InboxMessage row, RowChange change, @Nullable String by) {
+        if (change.state() != MessageState.OPEN || !FilterVerdict.mayBeRevised(row)) {
+            requireTransition(row.id(), row.state(), change.state());
+        }
         int attempts = change.state() == MessageState.OPEN ? InboxRow.REOPENED : row.attempts();
         String holdsBack = row.heldBack() ? null : row.eventKey();
         return change(row.seen(), row.lane(), holdsBack, true, attempts, change, by);
@@ -168,7 +173,6 @@ public final class InboxSession {
             int attempts,
             RowChange change,
             @Nullable String by) {
-        requireTransition(seen.id(), seen.state(), change.state());
         long elapsed = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
         int updated = by == null && change.isDelivered()
                 ? inbox().markDelivered(seen, attempts, change.triggered(), elapsed)

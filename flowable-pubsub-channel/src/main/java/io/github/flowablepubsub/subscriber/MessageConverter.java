@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -166,13 +167,10 @@ final class MessageConverter {
         String parked = onArrival(channel, read.keys(), message.attributes());
         if (parked != null) {
             return read.row(channel.id(), message, content, Reason.DEAD_LETTERED, parked);
+        } else if (read.reading() instanceof ReadResult.Filtered filtered) {
+            return read.row(channel.id(), message, content, Reason.FILTERED, FilterVerdict.error(filtered.condition()));
         }
-        return read.row(
-                channel.id(),
-                message,
-                content,
-                read.reading() instanceof ReadResult.Filtered ? Reason.FILTERED : null,
-                note);
+        return read.row(channel.id(), message, content, null, note);
     }
 
     /**

@@ -63,9 +63,10 @@ record InboxParameters(boolean showPayload) {
                             + " see flowable.pubsub.admin.show-payload");
         }
         String state = request.text("state");
-        String reason = request.text("reason");
+        String reasonName = request.text("reason");
+        Reason reason = reasonName == null ? null : constant("reason", Reason.class, reasonName);
         List<MessageState> states = state == null
-                ? InboxFilter.UNFINISHED.states()
+                ? (reason == Reason.FILTERED ? InboxFilter.FILTERED : InboxFilter.UNFINISHED).states()
                 : Arrays.stream(state.split(",", -1))
                         .map(name -> constant("state", MessageState.class, name))
                         .toList();
@@ -73,7 +74,7 @@ record InboxParameters(boolean showPayload) {
                 states,
                 criterion(request, "channel"),
                 criterion(request, "channelTenant"),
-                reason == null ? null : constant("reason", Reason.class, reason),
+                reason,
                 criterion(request, "event"),
                 criterion(request, "correlationKey"),
                 criterion(request, "messageId"),

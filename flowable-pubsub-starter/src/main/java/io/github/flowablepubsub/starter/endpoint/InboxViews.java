@@ -2,6 +2,7 @@ package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureText;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -55,7 +56,8 @@ record InboxViews(boolean showPayload) {
             @Nullable String error,
             @Nullable String cause,
             @Nullable String exception,
-            boolean entered) {}
+            boolean entered,
+            boolean retryableFiltered) {}
 
     record Messages(List<Message> messages) {}
 
@@ -149,7 +151,8 @@ record InboxViews(boolean showPayload) {
                 error,
                 text(cause(text, failure)),
                 failure == null ? null : failure.exception(),
-                row.entered());
+                row.entered(),
+                FilterVerdict.mayBeRevised(row));
     }
 
     /** Returns what may be shown of an error in one line. Of a failure, that is the root cause's message. */

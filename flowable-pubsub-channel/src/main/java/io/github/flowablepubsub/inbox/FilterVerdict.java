@@ -1,0 +1,47 @@
+package io.github.flowablepubsub.inbox;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Texts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records in the error of a {@link Reason#FILTERED} row who has discarded it. The verdict of {@code eventFilter} can be
+ * revised by a retry. That of a bean or an operator stands.
+ */
+@Internal
+public final class FilterVerdict {
+
+    private static final String BY_CONDITION = "Discarded by eventFilter: ";
+
+    /** {@code OperatorMapper.xml} repeats this text. */
+    private static final String BY_BEAN = "Discarded by a bean of the channel";
+
+    private static final int MAX_CONDITION = 1500;
+
+    private FilterVerdict() {}
+
+    /**
+     * Returns the error text for a filtered row.
+     *
+     * @param condition the condition of {@code eventFilter} that the message fails; null if a bean dropped it
+     */
+    public static String error(@Nullable String condition) {
+        return new ErrorText(condition == null ? BY_BEAN : BY_CONDITION + Texts.storable(condition, MAX_CONDITION), "")
+                .stored();
+    }
+
+    /** Returns whether the row is filtered, has its body, and names neither a bean nor an operator as the cause. */
+    public static boolean mayBeRevised(InboxMessage row) {
+        return row.state() == MessageState.DISCARDED
+                && Reason.named(row.reason()) == Reason.FILTERED
+                && !row.cleared()
+                && row.finishedBy() == null
+                && !Strings.nullToEmpty(row.error()).startsWith(BY_BEAN);
+    }
+
+    /** Returns whether the row names a condition. Earlier releases named neither a condition nor a bean. */
+    public static boolean namesCondition(InboxMessage row) {
+        return Strings.nullToEmpty(row.error()).startsWith(BY_CONDITION);
+    }
+}
