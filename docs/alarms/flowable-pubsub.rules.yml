@@ -107,13 +107,54 @@ groups:
         annotations:
           summary: "Channel {{ $labels.channel }} got messages with a deduplication key that came before, and another body. They are parked: compare the two and ask the publisher"
 
+      - alert: FlowablePubSubProcessFailures
+        expr: max by (namespace, job, channel) (flowable_pubsub_inbox_failing_age_seconds{reason="PROCESS_FAILED"}) > 540
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A message of channel {{ $labels.channel }} has been failing in a process step for {{ $value | humanizeDuration }}. The console shows the step and its error. Fix the step or what it calls; the message is retried until policy.retry.giveUpAfter"
+
+      # The gauge can be 0 while a slow retry runs.
       - alert: FlowablePubSubTechnicalFailures
-        expr: sum by (namespace, job, channel) (increase(flowable_pubsub_messages_failures_total{reason="INFRASTRUCTURE_FAILED"}[10m])) > 0
-        for: 15m
+        expr: max by (namespace, job, channel) (max_over_time(flowable_pubsub_inbox_failing_age_seconds{reason="INFRASTRUCTURE_FAILED"}[2m])) > 300
+        for: 5m
         labels:
           severity: warning
         annotations:
           summary: "Deliveries of channel {{ $labels.channel }} keep failing for technical reasons, and are retried without limit. Look at the database, its locks and connections, and at what the processes call"
+
+      # Pub/Sub waits for up to 10 minutes before it redelivers a message.
+      - alert: FlowablePubSubNacked
+        expr: max by (namespace, job, channel) (max_over_time(flowable_pubsub_nacked_age_seconds_max[10m])) > 300
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Channel {{ $labels.channel }} keeps nacking messages, one of them {{ $value | humanizeDuration }} after its publication. They are not in the inbox or the console. The log says why they can't be stored or delivered"
+
+      # The usual share of undelivered messages, to the power of the number filtered now, is the chance that such a run is
+      # ordinary traffic for others. The second window is for channels with few messages.
+      - alert: FlowablePubSubEverythingFiltered
+        expr: |
+          (
+            clamp_min(
+              1 - sum by (namespace, job, channel) (increase(flowable_pubsub_messages_correlated_total[7d] offset 15m))
+              / (1 + sum by (namespace, job, channel) (increase(flowable_pubsub_messages_received_total[7d] offset 15m))), 0.1
+            ) ^ sum by (namespace, job, channel) (increase(flowable_pubsub_messages_discarded_total{reason="FILTERED"}[15m])) < 0.0001
+            unless sum by (namespace, job, channel) (increase(flowable_pubsub_messages_correlated_total[15m])) > 0
+            or
+            clamp_min(
+              1 - sum by (namespace, job, channel) (increase(flowable_pubsub_messages_correlated_total[7d] offset 12h))
+              / (1 + sum by (namespace, job, channel) (increase(flowable_pubsub_messages_received_total[7d] offset 12h))), 0.1
+            ) ^ sum by (namespace, job, channel) (increase(flowable_pubsub_messages_discarded_total{reason="FILTERED"}[12h])) < 0.0001
+            unless sum by (namespace, job, channel) (increase(flowable_pubsub_messages_correlated_total[12h])) > 0
+          ) unless max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Channel {{ $labels.channel }} used to deliver messages, but now filters them and delivers none. Its publisher may have renamed a field or a value. If so, correct the filter, and retry the filtered messages before policy.retention.payload clears their bodies"
 
       - alert: FlowablePubSubDoubleSubscription
         expr: sum by (namespace, job) (increase(flowable_pubsub_subscriptions_double_total[1h])) > 0
@@ -161,6 +202,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} jobs of processes or cases that use Pub/Sub are dead-lettered, so their instances stand still. Fix the cause that the console shows, then retry them"
+
+      - alert: FlowablePubSubJobFailing
+        expr: max by (namespace, job) (flowable_pubsub_jobs_failed{state="FAILING"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Jobs of processes or cases that use Pub/Sub keep failing, and are still being retried. The console shows the causes"
 
       - alert: FlowablePubSubChannelPaused
         expr: max by (namespace, job, channel) (flowable_pubsub_channel_paused) > 0

@@ -62,3 +62,47 @@ tests:
         eval_time: 5m
         exp_samples:
           - { labels: '{job="stuck"}', value: 1 }
+
+  - name: filtering everything alerts, and ordinary messages for others do not
+    interval: 5m
+    input_series:
+      - { series: 'flowable_pubsub_messages_received_total{job="shop", channel="renamed"}', values: "0+100x312" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="shop", channel="renamed"}', values: "0+10x144 1440x167" }
+      - { series: 'flowable_pubsub_messages_discarded_total{job="shop", channel="renamed", reason="FILTERED"}', values: "0+90x144 13060+100x167" }
+      - { series: 'flowable_pubsub_messages_received_total{job="shop", channel="few"}', values: "0x20 5x20 10x139 12x19 14x19 16x99" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="shop", channel="few"}', values: "0x20 5x20 10x279" }
+      - { series: 'flowable_pubsub_messages_discarded_total{job="shop", channel="few", reason="FILTERED"}', values: "0x181 2x19 4x19 6x99" }
+      - { series: 'flowable_pubsub_messages_received_total{job="shop", channel="mostlyForOthers"}', values: "0+100x312" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="shop", channel="mostlyForOthers"}', values: "0x50 1x50 2x219" }
+      - { series: 'flowable_pubsub_messages_discarded_total{job="shop", channel="mostlyForOthers", reason="FILTERED"}', values: "0+100x312" }
+      - { series: 'flowable_pubsub_messages_received_total{job="shop", channel="neverDelivered"}', values: "0+100x312" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="shop", channel="neverDelivered"}', values: "0x312" }
+      - { series: 'flowable_pubsub_messages_discarded_total{job="shop", channel="neverDelivered", reason="FILTERED"}', values: "0+100x312" }
+      - { series: 'flowable_pubsub_messages_received_total{job="shop", channel="idle"}', values: "0+10x144 1441x167" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="shop", channel="idle"}', values: "0+10x144 1440x167" }
+      - { series: 'flowable_pubsub_messages_discarded_total{job="shop", channel="idle", reason="FILTERED"}', values: "0x144 1x167" }
+    promql_expr_test:
+      - expr: count by (channel) (ALERTS{alertname="FlowablePubSubEverythingFiltered", alertstate="firing"})
+        eval_time: 12h
+        exp_samples: []
+      - expr: count by (channel) (ALERTS{alertname="FlowablePubSubEverythingFiltered", alertstate="firing"})
+        eval_time: 12h25m
+        exp_samples:
+          - { labels: '{channel="renamed"}', value: 1 }
+      - expr: count by (channel) (ALERTS{alertname="FlowablePubSubEverythingFiltered", alertstate="firing"})
+        eval_time: 20h
+        exp_samples:
+          - { labels: '{channel="renamed"}', value: 1 }
+          - { labels: '{channel="few"}', value: 1 }
+
+  - name: a message that is nacked again and again alerts, and young messages or one restart do not
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_nacked_age_seconds_max{job="shop", channel="again"}', values: "600x1 0x7 1200x1 0x7" }
+      - { series: 'flowable_pubsub_nacked_age_seconds_max{job="shop", channel="early"}', values: "20x20" }
+      - { series: 'flowable_pubsub_nacked_age_seconds_max{job="shop", channel="restart"}', values: "9000x2 0x20" }
+    promql_expr_test:
+      - expr: count by (channel) (ALERTS{alertname="FlowablePubSubNacked", alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{channel="again"}', value: 1 }

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.OperatorMapper;
@@ -47,7 +48,7 @@ public final class TableState {
     /** The maximum number of rows that are counted for each channel and state. */
     public static final int MAX_ROWS = 100_000;
 
-    /** The maximum number of a channel's open rows that are searched for those behind a row in backoff. */
+    /** The maximum number of a channel's open rows that are searched for failing ones, or for those behind them. */
     private static final int MAX_AGED = 5_000;
 
     /** How many channels are searched for in the table, in addition to the deployed ones. */
@@ -190,15 +191,28 @@ public final class TableState {
         counts.forEach(count -> rows.merge(new Rows(count.channelKey(), count.state()), count.rows(), Long::sum));
         Map<MessageState, Duration> oldest = new EnumMap<>(MessageState.class);
         List<Oldest> ages = new ArrayList<>(table.oldest(known));
+        Map<Failures, Duration> failures = new HashMap<>();
         if (!known.isEmpty() && counts.stream().anyMatch(count -> count.state() == MessageState.OPEN)) {
             ages.addAll(table.oldestUnscheduled(known, MAX_AGED));
+            table.longestFailing(known, MAX_AGED)
+                    .forEach(one -> failures.put(new Failures(one.channelKey(), one.reason()), age(one.age())));
         }
         for (Oldest one : ages) {
-            Duration age = Duration.of(Math.max(0, one.age()), ChronoUnit.MICROS);
-            oldest.merge(one.state(), age, (a, b) -> a.compareTo(b) > 0 ? a : b);
+            oldest.merge(one.state(), age(one.age()), (a, b) -> a.compareTo(b) > 0 ? a : b);
         }
-        return new Snapshot(rows, oldest, Instant.now());
+        return new Snapshot(rows, oldest, Instant.now(), failures);
     }
+
+    private static Duration age(long micros) {
+        return Duration.of(Math.max(0, micros), ChronoUnit.MICROS);
+    }
+
+    /**
+     * Identifies the failing messages of a channel key, over all tenants.
+     *
+     * @param reason {@code PROCESS_FAILED} or {@code INFRASTRUCTURE_FAILED}
+     */
+    public record Failures(String channel, Reason reason) {}
 
     /** The key of a row count: a channel key, over all tenants, and a state. */
     public record Rows(String channel, MessageState state) {}
@@ -210,8 +224,19 @@ public final class TableState {
      * @param oldest for {@code OPEN}, the longest time that a row has been due; for {@code WAITING} and {@code PARKED},
      *     the time since the oldest row was received; no entry for a state without rows
      * @param at time of the query, by this node's clock; null before the first query
+     * @param failing the longest time that the delivery of an open message has been failing; no entry if none fails, or
+     *     the channel is paused
      */
-    public record Snapshot(Map<Rows, Long> rows, Map<MessageState, Duration> oldest, @Nullable Instant at) {
+    public record Snapshot(
+            Map<Rows, Long> rows,
+            Map<MessageState, Duration> oldest,
+            @Nullable Instant at,
+            Map<Failures, Duration> failing) {
+
+        /** Creates statistics without failing messages. */
+        public Snapshot(Map<Rows, Long> rows, Map<MessageState, Duration> oldest, @Nullable Instant at) {
+            this(rows, oldest, at, Map.of());
+        }
 
         /** Returns the number of rows of the channels with the given key in a state; 0 if there are none. */
         public long rows(String channel, MessageState state) {

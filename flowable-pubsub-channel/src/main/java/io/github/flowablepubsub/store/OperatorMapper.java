@@ -8,6 +8,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -124,6 +125,16 @@ public interface OperatorMapper {
      * began to fail if that was later. Reads up to the limit of each channel's open rows, and skips paused channels.
      */
     List<Oldest> oldestUnscheduled(Collection<ChannelId> channels, int limit);
+
+    /** The longest time in microseconds for which a row of a channel has been failing for one reason. */
+    record Failing(String channelKey, Reason reason, Long age) {}
+
+    /**
+     * Returns how long the deliveries of open rows have been failing. A row does not record its first infrastructure
+     * failure, so it ages from its receipt, but only once three retries have failed too. Reads up to twice the limit of
+     * each channel's open rows, and skips paused channels.
+     */
+    List<Failing> longestFailing(Collection<ChannelId> channels, int limit);
 
     /**
      * Returns the next channel key in the inbox beyond {@code after}; null if there is none. Repeated calls list the

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.subscriber;
 
+import com.google.protobuf.Timestamp;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -8,6 +9,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.MessageMdc;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -163,10 +165,23 @@ abstract class MessageIntake {
 
     /** Nacks the messages that are not acked or nacked yet, and counts them. */
     final void nackUnanswered(List<OutstandingMessage> messages) {
-        int count = (int) messages.stream().filter(OutstandingMessage::nack).count();
+        List<Duration> ages = messages.stream()
+                .filter(OutstandingMessage::nack)
+                .map(MessageIntake::age)
+                .toList();
+        int count = ages.size();
         if (count > 0) {
             nacked.addAndGet(count);
             context.events().measure(m -> m.nacked(channel, count));
+            ages.forEach(age -> context.events().measure(m -> m.nackedAfter(channel, age)));
         }
+    }
+
+    private static Duration age(OutstandingMessage received) {
+        Timestamp published = received.message().getPublishTime();
+        Duration age = Duration.ofMillis(System.currentTimeMillis())
+                .minusSeconds(published.getSeconds())
+                .minusNanos(published.getNanos());
+        return age.isNegative() ? Duration.ZERO : age;
     }
 }

@@ -277,6 +277,38 @@
         ) l order by AT_ limit 1
     </select>
 
+    <sql id="scheduled">
+        select CHANNEL_KEY_, REASON_, ATTEMPTS_, RECEIVED_AT_, WAITING_SINCE_, FAILED_SINCE_ from ${prefix}FLW_PUBSUB_INBOX
+        where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId} and STATE_ = 'OPEN' and <include refid="isNotPaused"/>
+    </sql>
+
+    <sql id="firstByNextAttempt">
+        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_ <include refid="pubsub.limit"/>
+    </sql>
+
+    <!--
+        Rows in backoff are read apart from the longest due ones, so that a backlog can't hide them. A running retry
+        has the reason IN_WORK. If its row has never waited, all of its earlier attempts were failures.
+    -->
+    <select id="longestFailing" resultType="io.github.flowablepubsub.store.OperatorMapper$Failing" flushCache="true">
+        <include refid="pubsub.select"/> CHANNEL_KEY_, KIND_, <include refid="age"/> from (
+            select CHANNEL_KEY_, KIND_, min(SINCE_) AT_ from (
+                select CHANNEL_KEY_, coalesce(FAILED_SINCE_, RECEIVED_AT_) SINCE_,
+                    case when FAILED_SINCE_ is null then 'INFRASTRUCTURE_FAILED' else 'PROCESS_FAILED' end KIND_
+                from (
+                    <foreach collection="channels" item="c" index="i" separator=" union all ">
+                    select * from (<include refid="scheduled"/>
+                        and NEXT_ATTEMPT_ > current_timestamp(6) <include refid="firstByNextAttempt"/>) b_${i}
+                    union all select * from (<include refid="scheduled"/>
+                        and NEXT_ATTEMPT_ >= <include refid="pubsub.time"><property name="micros" value="0"/></include>
+                        <include refid="firstByNextAttempt"/>) d_${i}
+                    </foreach>) s
+                where REASON_ in ('PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK')
+                    and (FAILED_SINCE_ is not null and ATTEMPTS_ > 0
+                        or ATTEMPTS_ > 3 and (REASON_ = 'INFRASTRUCTURE_FAILED' or WAITING_SINCE_ is null))) f
+            group by CHANNEL_KEY_, KIND_) g
+    </select>
+
     <select id="channelBehind" resultType="string" flushCache="true">
         select CHANNEL_KEY_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ > #{after}
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1

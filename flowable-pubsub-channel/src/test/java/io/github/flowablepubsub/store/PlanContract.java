@@ -213,6 +213,7 @@ abstract class PlanContract {
         costs.put("parked up to a limit", cost.of(OperatorMapper.class, "countParked", some));
         costs.put("oldest of each state", cost.of(OperatorMapper.class, "oldest", some));
         costs.put("unscheduled up to a limit", cost.of(OperatorMapper.class, "oldestUnscheduled", some));
+        costs.put("failing up to a limit", cost.of(OperatorMapper.class, "longestFailing", some));
     }
 
     /** Every 10 seconds while somebody scrapes. */
@@ -220,6 +221,7 @@ abstract class PlanContract {
     void howTheTableStandsIsReadUpToALimit() {
         assertGrowsByNoMoreThan(20 + 5L * PAGE, "unfinished up to a limit");
         assertGrowsByNoMoreThan(20 + 5L * PAGE, "unscheduled up to a limit");
+        assertGrowsByNoMoreThan(20 + 10L * PAGE, "failing up to a limit");
         assertGrowsByNoMoreThan(20 + 3L * PAGE, "parked up to a limit");
         assertGrowsByNoMoreThan(20 + 5L * PAGE, "last day up to a limit");
         assertGrowsByNoMoreThan(20, "oldest of each state");

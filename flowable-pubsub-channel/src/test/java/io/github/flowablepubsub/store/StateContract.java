@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
 import java.time.Duration;
@@ -16,6 +17,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the table stands, for metrics and health. */
 interface StateContract {
@@ -116,6 +119,44 @@ interface StateContract {
 
         assertThat(since).isBetween(Instant.parse("2019-12-30T00:00:00Z"), Instant.parse("2020-01-03T00:00:00Z"));
         bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
+    }
+
+    /** The row was received in 2000. A row that does not count as failing has no expected values. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            PROCESS_FAILED        | 1 | FAILED_SINCE_ = '2020-06-01', NEXT_ATTEMPT_ = '2037-01-01' | PROCESS_FAILED | 2020
+            IN_WORK               | 1 | FAILED_SINCE_ = '2020-06-01'  | PROCESS_FAILED        | 2020
+            INFRASTRUCTURE_FAILED | 4 | WAITING_SINCE_ = '2010-06-01' | INFRASTRUCTURE_FAILED | 2000
+            IN_WORK               | 4 | WAITING_SINCE_ = null         | INFRASTRUCTURE_FAILED | 2000
+            INFRASTRUCTURE_FAILED | 3 | WAITING_SINCE_ = null         |                       |
+            IN_WORK               | 4 | WAITING_SINCE_ = '2010-06-01' |                       |
+            PROCESS_FAILED        | 0 | FAILED_SINCE_ = '2020-06-01'  |                       |
+            """)
+    default void aFailingRowHasAnAge(Reason reason, int attempts, String columns, Reason expected, String sinceYear) {
+        ChannelId channel = bench().newChannel();
+        long row = bench().stored(channel, "failing", "key", "e");
+        bench().inbox
+                .sql(
+                        "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = '2000-06-01', REASON_ = '%s', ATTEMPTS_ = %d, %s where ID_ = %d"
+                                .formatted(reason, attempts, columns, row));
+
+        Snapshot snapshot = state(channel).look(Duration.ofMinutes(1));
+
+        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + row);
+        assertThat(snapshot.at()).isNotNull();
+        if (expected == null) {
+            assertThat(snapshot.failing()).isEmpty();
+        } else {
+            assertThat(snapshot.failing())
+                    .hasSize(1)
+                    .hasEntrySatisfying(new TableState.Failures(channel.key(), expected), age -> assertThat(
+                                    Instant.now().minus(age).toString())
+                            .startsWith(sinceYear));
+        }
     }
 
     /** Its channels are asked for with each reading, so they tell of readings, and can hang as a database does. */

@@ -24,6 +24,7 @@ final class MicrometerMeasures implements Measures {
     private static final String UP = "flowable.pubsub.consumer.up";
     private static final String PAUSED = "flowable.pubsub.consumer.paused";
     private static final String DOUBLES = "flowable.pubsub.subscriptions.double";
+    private static final String NACKED_AGE = "flowable.pubsub.nacked.age";
     private static final String NONE = "none";
 
     private final MeterRegistry registry;
@@ -49,6 +50,11 @@ final class MicrometerMeasures implements Measures {
     @Override
     public void nacked(ChannelId channel, int messages) {
         registry.counter(MESSAGES + "nacked", of(channel)).increment(messages);
+    }
+
+    @Override
+    public void nackedAfter(ChannelId channel, Duration age) {
+        registry.timer(NACKED_AGE, of(channel)).record(age);
     }
 
     @Override
@@ -100,6 +106,9 @@ final class MicrometerMeasures implements Measures {
         received(channel, 0, 0);
         nacked(channel, 0);
         conflicts(channel, 0);
+        registry.timer(NACKED_AGE, of(channel));
+        registry.counter(MESSAGES + "correlated", of(channel, null)).increment(0);
+        registry.counter(MESSAGES + "discarded", of(channel, Reason.FILTERED)).increment(0);
         registry.counter("flowable.pubsub.consumer.failures", of(channel)).increment(0);
         consumers.put(channel, up);
         Gauge.builder(UP, () -> isUp(channel.key()) ? 1 : 0)

@@ -37,6 +37,9 @@ final class PubSubHealth {
 
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
+    /** How long a delivery may fail without a warning, so that its first retries can succeed. */
+    private static final Duration FIRST_RETRIES = Duration.ofMinutes(1);
+
     private static final int MAX_FINDINGS = 20;
 
     private final PubSubRuntime runtime;
@@ -148,6 +151,15 @@ final class PubSubHealth {
                             + ": see REASON_ and LAST_ERROR_, fix the cause, and retry or discard them",
                     settings.parkedStatus());
         }
+        table.failing().forEach((failures, age) -> {
+            if (age.compareTo(FIRST_RETRIES) > 0) {
+                // Always UP: the step would fail on every other node too.
+                warnings.put(
+                        "a message of channel " + failures.channel() + " keeps failing as " + failures.reason()
+                                + ", and is undelivered after " + words(age) + "; the console has the error",
+                        UP);
+            }
+        });
         Duration open = table.oldest(MessageState.OPEN);
         if (!settings.oldestOpen().isZero() && open.compareTo(settings.oldestOpen()) > 0) {
             warnings.put(

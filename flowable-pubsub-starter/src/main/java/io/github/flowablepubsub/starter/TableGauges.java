@@ -4,7 +4,9 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.TableState;
+import io.github.flowablepubsub.operations.TableState.Failures;
 import io.github.flowablepubsub.operations.TableState.Rows;
 import io.github.flowablepubsub.operations.TableState.Snapshot;
 import io.micrometer.core.instrument.Gauge;
@@ -13,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -120,11 +123,34 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
             }
         }
         for (String channel : wanted) {
-            channels.computeIfAbsent(channel, key -> STATES.stream()
-                    .map(state ->
-                            messages(table, key, t -> t.look(REFRESH_TIMEOUT).rows(key, state), state))
-                    .toList());
+            channels.computeIfAbsent(channel, key -> gauges(table, key));
         }
+    }
+
+    private List<Meter> gauges(TableState table, String channel) {
+        List<Meter> gauges = new ArrayList<>();
+        for (MessageState state : STATES) {
+            gauges.add(messages(table, channel, t -> t.look(REFRESH_TIMEOUT).rows(channel, state), state));
+        }
+        gauges.add(failingAge(table, new Failures(channel, Reason.PROCESS_FAILED)));
+        gauges.add(failingAge(table, new Failures(channel, Reason.INFRASTRUCTURE_FAILED)));
+        return gauges;
+    }
+
+    private Meter failingAge(TableState table, Failures failures) {
+        return Gauge.builder(
+                        "flowable.pubsub.inbox.failing.age",
+                        table,
+                        t -> seconds(t.look(REFRESH_TIMEOUT).failing().getOrDefault(failures, Duration.ZERO)))
+                .description("the longest time for which the delivery of a message has been failing")
+                .baseUnit("seconds")
+                .tags(tags(
+                        "channel",
+                        failures.channel(),
+                        "reason",
+                        failures.reason().name()))
+                .strongReference(true)
+                .register(registry);
     }
 
     private Meter messages(TableState table, String channel, ToDoubleFunction<TableState> rows, MessageState state) {

@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -10,19 +9,15 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventregistry.api.EventRepositoryService;
@@ -35,7 +30,6 @@ import org.springframework.context.annotation.Configuration;
 /** The alarms and the dashboard that ship ask for metrics that there are. */
 class AlarmsTest {
 
-    private static final Path RULES = Path.of("..", "docs", "alarms", "flowable-pubsub.rules.yml");
     private static final Path DASHBOARD = Path.of("..", "docs", "alarms", "flowable-pubsub.dashboard.json");
     private static final Pattern NAME = Pattern.compile("flowable_pubsub_[a-z_]+");
 
@@ -82,7 +76,7 @@ class AlarmsTest {
     @Tag("once")
     @Tag("extended")
     void everyMetricOfRulesAndDashboardIsInAScrape() throws IOException {
-        Set<String> asked = new TreeSet<>(namesIn(RULES));
+        Set<String> asked = new TreeSet<>(namesIn(Promtool.RULES));
         asked.addAll(namesIn(DASHBOARD));
         assertThat(asked).hasSizeGreaterThan(15);
         try (TestApp testApp = new TestApp();
@@ -126,7 +120,8 @@ class AlarmsTest {
     /** A sum over the nodes would count the table as often as there are nodes. */
     @Test
     void gaugesOfTheTableAreNeverAddedOverTheNodes() throws IOException {
-        String both = Files.readString(RULES) + Files.readString(DASHBOARD).replace("\\\"", "\"");
+        String both =
+                Files.readString(Promtool.RULES) + Files.readString(DASHBOARD).replace("\\\"", "\"");
         assertThat(Pattern.compile("(\\w+) (by|without)? ?\\([a-z, ]*\\) \\(flowable_pubsub_inbox_")
                         .matcher(both)
                         .results()
@@ -138,24 +133,11 @@ class AlarmsTest {
 
     @Test
     void promtoolTakesTheRules() throws Exception {
-        promtool("check", RULES);
+        Promtool.run("check", Promtool.RULES);
     }
 
     @Test
     void alertsFireInTheirSituationsOnly() throws Exception {
-        promtool("test", Path.of("src", "test", "resources", "alerts", "rules-test.yml"));
-    }
-
-    private static void promtool(String command, Path file) throws Exception {
-        assumeThat(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))))
-                .as("promtool is installed")
-                .isTrue();
-        Process promtool = new ProcessBuilder("promtool", command, "rules", file.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(promtool.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(promtool.exitValue()).as(output).isZero();
+        Promtool.run("test", Path.of("src", "test", "resources", "alerts", "rules-test.yml"));
     }
 }

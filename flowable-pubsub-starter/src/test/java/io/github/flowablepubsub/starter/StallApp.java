@@ -1,0 +1,163 @@
+package io.github.flowablepubsub.starter;
+
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.PubSubRuntime;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.SubscriptionOptions;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** An app with Prometheus metrics, in which one incident after the other is played, each on a channel of its own. */
+final class StallApp implements AutoCloseable {
+
+    static final String WAIT = Models.catchEvent("wait", "paid");
+    static final String BILL = Models.service("bill", "billing");
+
+    private final TestApp host = new TestApp();
+    final PubSubServer pubSub = host.server;
+    final ConfigurableApplicationContext context = host.run(
+            AlarmsTest.Prometheus.class,
+            "--spring.datasource.hikari.connection-timeout=2000",
+            "--flowable.async-executor-activate=false",
+            "--flowable.pubsub.model-check.mode=off",
+            "--flowable.pubsub.relay.sweep-interval=100ms",
+            "--flowable.pubsub.relay.stuck-after=2s",
+            "--flowable.pubsub.policy.retry.initial-delay=50ms");
+    final ProcessEngine engine = context.getBean(ProcessEngine.class);
+    final JdbcTemplate sql = context.getBean(JdbcTemplate.class);
+    final PubSubRuntime runtime =
+            context.getBean(PubSubEngineConfigurator.class).runtime();
+    final HealthView health = new HealthView(context.getBean("flowablePubSubHealthIndicator"));
+
+    /** What the step {@link #BILL} does. */
+    volatile JavaDelegate billing = execution -> {};
+
+    private final EventRepositoryService events = context.getBean(EventRepositoryService.class);
+    private final Deque<AutoCloseable> cleanUp = new ArrayDeque<>();
+    private int incident;
+
+    StallApp() {
+        context.getBeanFactory().registerSingleton("billing", (JavaDelegate) execution -> billing.execute(execution));
+        events.createDeployment()
+                .addEventDefinition("paid.event", Models.event("paid"))
+                .deploy();
+        // No property sets this period, and each scrape would otherwise have to wait 10 seconds for fresh figures.
+        ReflectionTestUtils.setField(runtime.table(), "period", Duration.ofMillis(100));
+    }
+
+    /** Returns the name of this incident's channel, topic, subscription and process. */
+    String name() {
+        return "incident" + incident;
+    }
+
+    ChannelId channel() {
+        return new ChannelId(name(), "");
+    }
+
+    /** Deploys the inbound channel. The options are JSON with single quotes, each with a comma in front. */
+    void inbound(String options) {
+        pubSub.createTopic(name());
+        pubSub.createSubscription(name(), name(), SubscriptionOptions.DEFAULT.withRetryPolicy(Duration.ofMillis(100)));
+        deployChannel(
+                "{'key': '%s', 'channelType': 'inbound', 'type': 'pubsub', 'subscription': '%s', 'eventKeyAttribute': 'event'%s}"
+                        .formatted(name(), name(), options)
+                        .replace('\'', '"'));
+        await().until(() -> runtime.consumers().stream()
+                .anyMatch(consumer -> consumer.channel().equals(channel())));
+    }
+
+    void deployChannel(String file) {
+        events.createDeployment()
+                .name(name())
+                .addChannelDefinition("c.channel", file)
+                .deploy();
+    }
+
+    void undeployChannel() {
+        events.createDeploymentQuery()
+                .deploymentName(name())
+                .list()
+                .forEach(each -> events.deleteDeployment(each.getId()));
+    }
+
+    void deployProcess(String file) {
+        String id = engine.getRepositoryService()
+                .createDeployment()
+                .addString("p.bpmn20.xml", file)
+                .deploy()
+                .getId();
+        afterwards(() -> engine.getRepositoryService().deleteDeployment(id, true));
+    }
+
+    /** Deploys a process of these elements, and returns the id of its instance for order 1. */
+    String order(String... elements) {
+        deployProcess(Models.chain(name(), elements));
+        return start("1");
+    }
+
+    String start(String order) {
+        return engine.getRuntimeService()
+                .startProcessInstanceByKey(name(), Map.of("auftragId", order))
+                .getId();
+    }
+
+    String pay(String order) {
+        return publish("paid", "{'auftragId': '" + order + "'}");
+    }
+
+    String publish(String event, String body) {
+        return pubSub.publish(name(), body.replace('\'', '"'), Map.of("event", event));
+    }
+
+    /** Waits for a row of this incident that meets the condition, and returns its id. */
+    long awaitRow(String condition) {
+        String query = "select ID_ from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = ? and " + condition;
+        return await(condition)
+                .until(() -> sql.queryForList(query, Long.class, name()), ids -> !ids.isEmpty())
+                .get(0);
+    }
+
+    Trend observe(Runnable traffic) throws InterruptedException {
+        PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
+        Map<String, Double> first = Trend.parse(registry.scrape());
+        traffic.run();
+        Thread.sleep(300); // lets the ages grow
+        return new Trend(first, Trend.parse(registry.scrape()));
+    }
+
+    /** Adds a step to the end of the incident. The step that was added last runs first. */
+    void afterwards(AutoCloseable step) {
+        cleanUp.push(step);
+    }
+
+    void endIncident() {
+        billing = execution -> {};
+        while (!cleanUp.isEmpty()) {
+            await().ignoreExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .untilAsserted(cleanUp.pop()::close); // it may lose a race with a delivery
+        }
+        undeployChannel();
+        await().ignoreExceptions().until(() -> sql.update("delete from FLW_PUBSUB_INBOX") == 0);
+        incident++;
+    }
+
+    @Override
+    public void close() {
+        context.close();
+        host.close();
+    }
+}
