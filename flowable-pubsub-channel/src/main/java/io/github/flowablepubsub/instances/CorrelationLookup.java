@@ -101,7 +101,7 @@ final class CorrelationLookup {
     }
 
     /**
-     * Returns a key by which people know each instance: that of a message that it has received, or else the value of a
+     * Returns a key by which people know each instance: that of the first message that it has received, or else the value of a
      * correlation variable. Instances with neither are left out.
      */
     Map<String, String> keysByInstance(Collection<String> instances) {
@@ -111,9 +111,7 @@ final class CorrelationLookup {
                     .forEach(variable -> keys.putIfAbsent(variable.instance(), Keys.column(variable.text())));
         }
         for (String instance : instances) {
-            mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, List.of(instance), 1).stream()
-                    .filter(message -> message.correlationKey() != null)
-                    .forEach(message -> keys.put(instance, message.correlationKey()));
+            mapper.firstDeliveredKey(instance).ifPresent(key -> keys.put(instance, key));
         }
         return keys;
     }

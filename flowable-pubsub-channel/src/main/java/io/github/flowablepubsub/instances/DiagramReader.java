@@ -1,10 +1,11 @@
 package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.operations.Diagram;
+import io.github.flowablepubsub.store.InboxSession;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.flowable.bpmn.model.BpmnModel;
@@ -24,26 +25,23 @@ import org.jspecify.annotations.Nullable;
 /** Reads a diagram from the model's layout data. Unlike Flowable's image generator, this needs no AWT or fonts on the server. */
 final class DiagramReader {
     private final BpmnModel model;
-    private final List<String> tokens;
+    private final Map<String, Long> tokens;
     private final List<Diagram.Shape> shapes = new ArrayList<>();
     private final List<List<Diagram.Point>> flows = new ArrayList<>();
 
-    private DiagramReader(BpmnModel model, List<String> tokens) {
+    private DiagramReader(BpmnModel model, Map<String, Long> tokens) {
         this.model = model;
         this.tokens = tokens;
     }
 
     /** Reads the diagram of a running instance; empty if it has no layout. Needs a command context. */
-    static Optional<Diagram> read(String instanceId) {
-        var executions = CommandContextUtil.getExecutionEntityManager();
-        ExecutionEntity instance = executions.findById(instanceId);
+    static Optional<Diagram> read(InboxSession session, String instanceId) {
+        ExecutionEntity instance =
+                CommandContextUtil.getExecutionEntityManager().findById(instanceId);
         if (instance == null) {
             return Optional.empty();
         }
-        List<String> tokens = executions.findChildExecutionsByProcessInstanceId(instanceId).stream()
-                .filter(execution -> !execution.isMultiInstanceRoot() && !execution.isEventScope())
-                .map(ExecutionEntity::getActivityId)
-                .toList();
+        Map<String, Long> tokens = ProgressReader.byActivity(session.progress().executions(instanceId));
         var process = ProcessDefinitionUtil.getProcess(instance.getProcessDefinitionId());
         DiagramReader reader =
                 new DiagramReader(ProcessDefinitionUtil.getBpmnModel(instance.getProcessDefinitionId()), tokens);
@@ -79,7 +77,9 @@ final class DiagramReader {
     private void addShape(String id, @Nullable String name, Diagram.Kind kind) {
         GraphicInfo bounds = model.getGraphicInfo(id);
         if (bounds != null) {
-            int waiting = kind == Diagram.Kind.CONTAINER ? 0 : Collections.frequency(tokens, id);
+            int waiting = kind == Diagram.Kind.CONTAINER
+                    ? 0
+                    : tokens.getOrDefault(id, 0L).intValue();
             shapes.add(new Diagram.Shape(
                     id, name, kind, bounds.getX(), bounds.getY(), bounds.getWidth(), bounds.getHeight(), waiting));
         }

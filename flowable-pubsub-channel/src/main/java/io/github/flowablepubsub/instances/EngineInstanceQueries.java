@@ -134,7 +134,7 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     @Override
     public Optional<Diagram> diagram(String instance) {
-        return transactions.call(session -> DiagramReader.read(Texts.inBasicPlane(instance)));
+        return transactions.call(session -> DiagramReader.read(session, Texts.inBasicPlane(instance)));
     }
 
     @Override

@@ -135,10 +135,9 @@ final class ProgressReader {
                     || (!isListener(node)
                             && Objects.requireNonNull(visits.get(node.getId())).completed() > 0);
         }
-        // The engine makes up an id for a flow that has none.
         return node.getOutgoingFlows().stream()
-                .anyMatch(flow -> visits.containsKey(flow.getId())
-                        || visits.containsKey("_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef()));
+                .flatMap(ActivityHistory::recordedIds)
+                .anyMatch(visits::containsKey);
     }
 
     private List<Progress.Tokens> tokens() {
@@ -175,7 +174,7 @@ final class ProgressReader {
         return tokens.stream().filter(each -> each.count() > 0).toList();
     }
 
-    private static Map<String, Long> byActivity(List<ActivityCount> rows) {
+    static Map<String, Long> byActivity(List<ActivityCount> rows) {
         Map<String, Long> counts = new LinkedHashMap<>();
         rows.forEach(row -> counts.put(row.activity(), row.count()));
         return counts;

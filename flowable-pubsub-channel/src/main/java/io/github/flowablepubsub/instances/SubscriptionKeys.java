@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.correlation.NullKeys;
@@ -119,21 +120,25 @@ final class SubscriptionKeys {
 
     /** Returns the values that the instance may have subscribed with, by their hash. */
     private Map<String, Map<String, String>> guess(WaitRow row, List<VariableText> variables) {
-        List<Map<String, String>> combinations = List.of(Map.of());
-        for (var parameter : parameters(row).entrySet()) {
-            List<String> values = expand(parameter.getValue(), variables, row.businessKey());
+        Map<String, Map<String, String>> byHash = new HashMap<>();
+        for (Map<String, String> values : combinations(parameters(row), variables, row.businessKey())) {
+            byHash.put(CommandContextUtil.getEventRegistry().generateKey(new HashMap<>(values)), values);
+        }
+        return byHash;
+    }
+
+    /** Returns the values that the expressions of these correlation parameters may have. */
+    static List<Map<String, String>> combinations(
+            Map<String, String> parameters, List<VariableText> variables, @Nullable String businessKey) {
+        List<Map<String, String>> combinations = parameters.isEmpty() ? List.of() : List.of(Map.of());
+        for (var parameter : parameters.entrySet()) {
+            List<String> values = expand(parameter.getValue(), variables, businessKey);
             combinations = combinations.stream()
                     .flatMap(known -> values.stream().map(value -> with(known, parameter.getKey(), value)))
                     .limit(MAX_GUESSES)
                     .toList();
         }
-        Map<String, Map<String, String>> byHash = new HashMap<>();
-        for (Map<String, String> values : combinations) {
-            if (!values.isEmpty()) {
-                byHash.put(CommandContextUtil.getEventRegistry().generateKey(new HashMap<>(values)), values);
-            }
-        }
-        return byHash;
+        return combinations;
     }
 
     private static Map<String, String> with(Map<String, String> known, String name, String value) {
@@ -165,6 +170,8 @@ final class SubscriptionKeys {
             if (names.contains(variable.name())) {
                 values.add(variable.text());
                 if (names.size() > 1) {
+                    // An element of a JSON array, as in "parcel.asText()", is stored with its quotes.
+                    values.add(CharMatcher.is('"').trimFrom(variable.text()));
                     names.forEach(field -> values.addAll(jsonFields(variable.text(), field)));
                 }
             }
@@ -180,7 +187,7 @@ final class SubscriptionKeys {
                 .toList();
     }
 
-    private static List<String> identifiers(String expression) {
+    static List<String> identifiers(String expression) {
         return IDENTIFIER.matcher(expression).results().map(MatchResult::group).toList();
     }
 }

@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Lists;
-import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
@@ -18,13 +17,18 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.bpmn.model.Activity;
 import org.flowable.bpmn.model.CallActivity;
 import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Gateway;
+import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.SubProcess;
 import org.flowable.bpmn.model.UserTask;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +36,15 @@ import org.jspecify.annotations.Nullable;
 /** Merges messages, operator actions and the engine's record of some instances into one timeline, within a transaction. */
 final class TimelineBuilder {
     private final InboxSession session;
-    private final ChannelRegistry channels;
     private final CorrelationLookup correlations;
-    private final Definitions definitions = new Definitions();
+    private final Definitions definitions;
     private final Map<String, InstanceRow> instances;
     private final Map<String, String> callers;
     private final List<Timeline.Entry> entries = new ArrayList<>();
+    private final List<WaitingInstance> waiting = new ArrayList<>();
 
-    /** The correlation key of the first message that triggered each instance, or else of its oldest wait. */
-    private final Map<String, String> keys = new HashMap<>();
+    /** The correlation keys of the messages that have triggered each instance, by the time of their delivery. */
+    private final Map<String, NavigableMap<Instant, String>> deliveredKeys = new HashMap<>();
 
     private final Map<String, Map<String, String>> activityNames = new HashMap<>();
 
@@ -51,18 +55,18 @@ final class TimelineBuilder {
      */
     TimelineBuilder(
             InboxSession session,
-            ChannelRegistry channels,
+            Definitions definitions,
             CorrelationLookup correlations,
             Map<String, InstanceRow> instances,
             Map<String, String> callers) {
         this.session = session;
-        this.channels = channels;
+        this.definitions = definitions;
         this.correlations = correlations;
         this.instances = instances;
         this.callers = callers;
     }
 
-    void add(InboxMessage message, Triggered triggered) {
+    void add(InboxMessage message, @Nullable String messageName, Triggered triggered) {
         entries.add(new Timeline.Received(
                 message.receivedAt().toInstant(),
                 message.id(),
@@ -70,15 +74,18 @@ final class TimelineBuilder {
                 message.eventKey(),
                 message.correlationKey(),
                 message.state(),
-                message.reason()));
+                message.reason(),
+                messageName));
         Instant delivered = Objects.requireNonNullElse(message.finishedAt(), message.receivedAt())
                 .toInstant();
         for (Triggered.Receiver receiver : triggered.receivers()) {
             entries.add(new Timeline.Delivered(
                     delivered, message.id(), message.eventKey(), receiver.instance(), receiver.activity()));
             addName(receiver.instance(), receiver.activity());
-            if (message.correlationKey() != null) {
-                keys.putIfAbsent(receiver.instance(), message.correlationKey());
+            if (message.correlationKey() != null && !isRepeated(receiver.instance(), receiver.activity())) {
+                deliveredKeys
+                        .computeIfAbsent(receiver.instance(), id -> new TreeMap<>())
+                        .putIfAbsent(delivered, message.correlationKey());
             }
         }
     }
@@ -87,15 +94,28 @@ final class TimelineBuilder {
         entries.add(new Timeline.Action(action.at().toInstant(), action));
     }
 
+    void add(WaitingInstance wait) {
+        waiting.add(wait);
+        addName(wait.instance(), wait.activity());
+    }
+
+    void add(ActivityHistory history) {
+        for (FlowNode node : history.nodes()) {
+            if (entries.addAll(history.entries(node))) {
+                addName(history.instance().id(), node.getId());
+            }
+        }
+    }
+
+    void add(Timeline.Missed missed) {
+        entries.add(missed);
+        addName(missed.instance(), missed.activity());
+    }
+
     Timeline build(List<String> suggestions, boolean moreSuggestions, boolean complete) {
-        List<WaitingInstance> waiting = List.of();
         List<Sends.Send> unsent = List.of();
         List<FailedJob> failed = List.of();
         if (!instances.isEmpty()) {
-            waiting = new WaitQuery(session, channels, instances.keySet())
-                    .waiting(TimelineSearch.MAX_ENTRIES)
-                    .instances();
-            waiting.forEach(this::add);
             SendQuery sends = new SendQuery(session);
             unsent = sends.find(instances.keySet(), null, TimelineSearch.MAX_ENTRIES)
                     .unsent();
@@ -105,13 +125,6 @@ final class TimelineBuilder {
         List<Timeline.Instance> named = namedInstances();
         entries.sort(Comparator.comparing(Timeline.Entry::at));
         return new Timeline(entries, named, waiting, unsent, suggestions, complete, failed, moreSuggestions);
-    }
-
-    private void add(WaitingInstance wait) {
-        addName(wait.instance(), wait.activity());
-        if (wait.correlationKey() != null) {
-            keys.putIfAbsent(wait.instance(), wait.correlationKey());
-        }
     }
 
     private List<FailedJob> failedJobs(List<Sends.Send> unsent) {
@@ -182,7 +195,7 @@ final class TimelineBuilder {
                 .toList();
     }
 
-    /** Returns the positions of a running instance, and adds its user tasks and timers to the entries. */
+    /** Returns the positions of a running instance, and adds an entry for each that is no send and no wait for a message. */
     private List<Timeline.Position> addPositions(InstanceRow instance) {
         List<Timeline.Position> positions = new ArrayList<>();
         for (ProgressMapper.PositionRow row : session.progress().positions(instance.id())) {
@@ -195,8 +208,11 @@ final class TimelineBuilder {
                         definitions.activityName(instance.definition(), row.activity()),
                         kind,
                         row.due()));
-                if (row.since() != null
-                        && (kind == Timeline.Position.Kind.USER_TASK || kind == Timeline.Position.Kind.TIMER)) {
+                boolean isStep = kind != Timeline.Position.Kind.CALL
+                        && kind != Timeline.Position.Kind.JOIN
+                        && !(element instanceof SendEventServiceTask)
+                        && waitsOf(instance).noneMatch(wait -> row.activity().equals(wait.activity()));
+                if (row.since() != null && isStep) {
                     entries.add(new Timeline.Reached(row.since(), instance.id(), row.activity()));
                 }
             }
@@ -218,8 +234,32 @@ final class TimelineBuilder {
         return Timeline.Position.Kind.OTHER;
     }
 
+    private Stream<WaitingInstance> waitsOf(InstanceRow instance) {
+        return waiting.stream().filter(wait -> wait.instance().equals(instance.id()));
+    }
+
+    /** Returns whether an activity runs once for each item, such as a parcel, whose key does not name the order. */
+    private boolean isRepeated(String instance, @Nullable String activity) {
+        InstanceRow row = instances.get(instance);
+        if (row == null || activity == null) {
+            return false;
+        }
+        return definitions.element(row.definition(), activity).stream()
+                .flatMap(element -> Stream.iterate(element, Objects::nonNull, FlowElement::getSubProcess))
+                .anyMatch(element -> element instanceof Activity each && each.hasMultiInstanceLoopCharacteristics());
+    }
+
     private @Nullable String correlationKey(InstanceRow instance) {
-        String key = keys.get(instance.id());
+        NavigableMap<Instant, String> delivered = deliveredKeys.get(instance.id());
+        if (delivered != null) {
+            return delivered.firstEntry().getValue();
+        }
+        String key = waitsOf(instance)
+                .filter(wait -> !isRepeated(wait.instance(), wait.activity()))
+                .map(WaitingInstance::correlationKey)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         if (key != null || instance.ended() != null) {
             return key;
         }

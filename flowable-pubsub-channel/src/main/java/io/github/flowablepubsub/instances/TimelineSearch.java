@@ -106,9 +106,23 @@ final class TimelineSearch {
 
     private Timeline timeline(List<String> suggestions, boolean moreSuggestions) {
         addRelated();
-        TimelineBuilder timeline = new TimelineBuilder(session, channels, correlations, instances, callers);
+        Definitions definitions = new Definitions();
+        List<ActivityHistory> histories = instances.values().stream()
+                .map(instance -> new ActivityHistory(session, definitions, instance))
+                .toList();
+        OrderWaits waits = new OrderWaits(session, channels, histories);
+        // These explain a standstill, so they are added even if the delivered messages fill the timeline.
+        waits.undeliveredMessages().forEach(message -> messages.putIfAbsent(message.id(), message));
+        addActions(ActionMapper.AuditColumn.INBOX_ID_, messages.keySet());
+        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, instances.keySet());
+
+        TimelineBuilder timeline = new TimelineBuilder(session, definitions, correlations, instances, callers);
         messages.values()
-                .forEach(message -> timeline.add(message, triggered.getOrDefault(message.id(), Triggered.NONE)));
+                .forEach(message -> timeline.add(
+                        message, waits.messageName(message), triggered.getOrDefault(message.id(), Triggered.NONE)));
+        waits.current().forEach(timeline::add);
+        histories.forEach(timeline::add);
+        waits.missed(messages.values()).forEach(timeline::add);
         actions.values().forEach(timeline::add);
         return timeline.build(
                 suggestions,
@@ -140,8 +154,6 @@ final class TimelineSearch {
         if (!instances.isEmpty()) {
             addMessages(mapper.messagesBy(InstanceMapper.InboxColumn.INSTANCE_ID_, instances.keySet(), MAX_ENTRIES));
         }
-        addActions(ActionMapper.AuditColumn.INBOX_ID_, messages.keySet());
-        addActions(ActionMapper.AuditColumn.INSTANCE_ID_, instances.keySet());
     }
 
     /** Adds the chain of callers of each instance. */

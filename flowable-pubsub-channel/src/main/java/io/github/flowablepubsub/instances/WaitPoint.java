@@ -74,8 +74,8 @@ record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition, @Nulla
      * take each parameter from the variable of that name.
      */
     Map<String, String> parameters() {
-        Map<String, String> parameters = new TreeMap<>();
         if (element == null) {
+            Map<String, String> parameters = new TreeMap<>();
             EventRepositoryService repository = CommandContextUtil.getEventRepositoryService();
             for (EventDefinition event : repository
                     .createEventDefinitionQuery()
@@ -89,6 +89,11 @@ record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition, @Nulla
             }
             return parameters;
         }
+        return parametersOf(element);
+    }
+
+    static Map<String, String> parametersOf(FlowElement element) {
+        Map<String, String> parameters = new TreeMap<>();
         String tag = element instanceof SendEventServiceTask
                 ? "triggerEventCorrelationParameter"
                 : "eventCorrelationParameter";

@@ -102,8 +102,9 @@ public record Timeline(
      *
      * @param ended null while it runs
      * @param name name of the process or case, or its key if it has none
-     * @param correlationKey the key of the first message that triggered it; else the key that it waits for, or the
-     *     values of its variables that are named like a correlation parameter; null if none is known
+     * @param correlationKey the key of the message that started it or first triggered it; else the key that it waits
+     *     for, or the values of its variables that are named like a correlation parameter. Keys within a
+     *     multi-instance activity do not count. Null if none is known
      * @param caller id of the process instance whose call activity started it; null if there is none
      * @param activityNames the model's names of the activities that the timeline's entries and waits refer to, by id
      * @param tenant empty if it has none
@@ -204,10 +205,26 @@ public record Timeline(
     /** A process or case instance ended. */
     public record Ended(Instant at, String instance) implements Entry {}
 
-    /** A process instance reached the user task or timer at which it now waits. */
+    /** A process instance reached the user task, timer or other step at which it now waits. */
     public record Reached(Instant at, String instance, String activity) implements Entry {}
 
-    /** A message was received. The state and reason are its current ones, not those at that time. */
+    /** A timer of a process instance fired. */
+    public record Fired(Instant at, String instance, String activity) implements Entry {}
+
+    /** A user task of a process instance was completed. */
+    public record Completed(Instant at, String instance, String activity) implements Entry {}
+
+    /**
+     * A process instance stopped waiting for a message that had already been published, for example because a timer
+     * fired while the channel was paused. The message has not been delivered since.
+     */
+    public record Missed(Instant at, long row, String event, String instance, String activity) implements Entry {}
+
+    /**
+     * A message was received. The state and reason are its current ones, not those at that time.
+     *
+     * @param messageName the name of the plain BPMN message as which its channel delivers it; null for a registry event
+     */
     public record Received(
             Instant at,
             long row,
@@ -215,8 +232,22 @@ public record Timeline(
             @Nullable String event,
             @Nullable String correlationKey,
             MessageState state,
-            @Nullable String reason)
-            implements Entry {}
+            @Nullable String reason,
+            @Nullable String messageName)
+            implements Entry {
+
+        /** Creates the entry of a registry event. */
+        public Received(
+                Instant at,
+                long row,
+                String channel,
+                @Nullable String event,
+                @Nullable String correlationKey,
+                MessageState state,
+                @Nullable String reason) {
+            this(at, row, channel, event, correlationKey, state, reason, null);
+        }
+    }
 
     /** A message triggered or started an instance. */
     public record Delivered(Instant at, long row, @Nullable String event, String instance, @Nullable String activity)

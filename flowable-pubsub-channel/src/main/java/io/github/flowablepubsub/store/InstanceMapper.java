@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -201,6 +202,9 @@ public interface InstanceMapper {
     List<InboxMessage> messagesBy(InboxColumn by, Collection<String> values, int limit);
 
     List<InboxMessage> messagesWithId(Collection<ChannelId> channels, String messageId);
+
+    /** Returns the correlation key of the message that started or first triggered an instance. */
+    Optional<String> firstDeliveredKey(String instance);
 
     record TriggeredRow(Long id, String json) {}
 

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -46,6 +47,25 @@ public interface ProgressMapper {
 
     /** Returns an instance's latest runs of send tasks, newest first. */
     List<SendRun> sendRuns(ActivityTable table, String instance, int limit);
+
+    /**
+     * One run of an activity or sequence flow.
+     *
+     * @param cancelled whether it has a delete reason
+     */
+    record Run(String activity, String execution, Instant started, @Nullable Instant ended, Boolean cancelled) {}
+
+    /** Returns an instance's latest runs, newest first. */
+    List<Run> runs(ActivityTable table, String instance, int limit);
+
+    /** Returns the last values of an instance's variables from the history, which also has those of ended scopes. */
+    List<InstanceMapper.VariableText> historicVariables(String instance, Collection<String> names, int limit);
+
+    /** Returns the newest messages with these correlation keys that have not been delivered. */
+    List<InboxMessage> undelivered(Collection<String> keys, int limit);
+
+    /** Returns the correlation keys of an event's unfinished messages. Reads up to {@code limit} rows of each state. */
+    List<String> unfinishedKeys(String event, int limit);
 
     /**
      * The runs of one activity or sequence flow.

@@ -247,6 +247,11 @@
         </foreach>
     </select>
 
+    <select id="firstDeliveredKey" resultType="string" flushCache="true">
+        select CORRELATION_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+        where INSTANCE_ID_ = #{instance} and coalesce(CORRELATION_KEY_, '') != '' order by FINISHED_AT_, ID_ limit 1
+    </select>
+
     <select id="triggered" resultType="io.github.flowablepubsub.store.InstanceMapper$TriggeredRow" flushCache="true">
         select ID_, TRIGGERED_ from ${prefix}FLW_PUBSUB_INBOX
         where TRIGGERED_ is not null and ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>

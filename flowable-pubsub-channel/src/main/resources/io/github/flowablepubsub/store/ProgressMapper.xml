@@ -27,6 +27,48 @@
         <include refid="latestFirst"/>
     </select>
 
+    <select id="runs" resultType="io.github.flowablepubsub.store.ProgressMapper$Run" flushCache="true">
+        select ACT_ID_, EXECUTION_ID_, START_TIME_, END_TIME_, DELETE_REASON_ is not null CANCELLED_
+        from ${prefix}${table} where PROC_INST_ID_ = #{instance}
+        <include refid="latestFirst"/>
+    </select>
+
+    <select id="historicVariables" resultType="io.github.flowablepubsub.store.InstanceMapper$VariableText" flushCache="true">
+        select PROC_INST_ID_, coalesce(EXECUTION_ID_, '') SCOPE_, NAME_, TEXT_ from ${prefix}ACT_HI_VARINST
+        where PROC_INST_ID_ = #{instance} and TEXT_ is not null
+            and concat(NAME_, '') in <foreach collection="names" item="v" open="(" separator="," close=")">#{v}</foreach>
+        limit #{limit}
+    </select>
+
+    <!-- concat() and "+ 0" leave the planner only the index on the key. -->
+    <select id="undelivered" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="io.github.flowablepubsub.store.OperatorMapper.inboxMessage"/>
+        where i.CORRELATION_KEY_ in <foreach collection="keys" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and concat(i.STATE_, '') != 'DONE'
+        order by i.ID_ + 0 desc limit #{limit}
+    </select>
+
+    <sql id="keysInState">
+        select CORRELATION_KEY_ from (
+            select EVENT_KEY_, CORRELATION_KEY_ from ${prefix}FLW_PUBSUB_INBOX
+            where STATE_ = '${state}' <include refid="io.github.flowablepubsub.store.OperatorMapper.partialIndex"/>
+            order by STATE_ limit #{limit}) in_${state}
+        where EVENT_KEY_ = #{event} and CORRELATION_KEY_ is not null
+    </sql>
+
+    <select id="unfinishedKeys" resultType="string" flushCache="true">
+        <include refid="keysInState"><property name="state" value="OPEN"/></include>
+        union <include refid="keysInState"><property name="state" value="WAITING"/></include>
+        union <include refid="keysInState"><property name="state" value="PARKED"/></include>
+    </select>
+
+    <!-- The engine keeps the completed children of a multi-instance activity, as inactive executions, until all are done. -->
+    <sql id="isToken">
+        e.ACT_ID_ is not null and e.IS_MI_ROOT_ is not true and e.IS_EVENT_SCOPE_ is not true
+            and (e.IS_ACTIVE_ is true or (select p.IS_MI_ROOT_ from ${prefix}ACT_RU_EXECUTION p
+                where p.ID_ = e.PARENT_ID_ and p.ACT_ID_ = e.ACT_ID_) is not true)
+    </sql>
+
     <select id="positions" resultType="io.github.flowablepubsub.store.ProgressMapper$PositionRow" flushCache="true">
         select e.ACT_ID_, min(coalesce(t.DUEDATE_, s.DUEDATE_)) DUE_, (
             select min(case when a.END_TIME_ is null then a.START_TIME_ end) from ${prefix}ACT_RU_ACTINST a
@@ -34,7 +76,7 @@
         from ${prefix}ACT_RU_EXECUTION e
         left join ${prefix}ACT_RU_TIMER_JOB t on t.EXECUTION_ID_ = e.ID_ and t.HANDLER_TYPE_ = 'trigger-timer'
         left join ${prefix}ACT_RU_SUSPENDED_JOB s on s.EXECUTION_ID_ = e.ID_ and s.HANDLER_TYPE_ = 'trigger-timer'
-        where e.PROC_INST_ID_ = #{instance} and e.ACT_ID_ is not null and e.IS_MI_ROOT_ is not true and e.IS_EVENT_SCOPE_ is not true
+        where e.PROC_INST_ID_ = #{instance} and <include refid="isToken"/>
         group by e.ACT_ID_ order by min(e.START_TIME_), e.ACT_ID_
     </select>
 
@@ -61,8 +103,8 @@
     </select>
 
     <select id="executions" resultType="io.github.flowablepubsub.store.ProgressMapper$ActivityCount" flushCache="true">
-        select ACT_ID_, count(*) EXECUTIONS_ from ${prefix}ACT_RU_EXECUTION
-        where PROC_INST_ID_ = #{instance} and ACT_ID_ is not null and IS_MI_ROOT_ is not true and IS_EVENT_SCOPE_ is not true
+        select ACT_ID_, count(*) EXECUTIONS_ from ${prefix}ACT_RU_EXECUTION e
+        where PROC_INST_ID_ = #{instance} and <include refid="isToken"/>
         group by ACT_ID_ order by min(START_TIME_), ACT_ID_
     </select>
 

@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
+import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
+import io.github.flowablepubsub.store.ProgressMapper.Run;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.flowable.bpmn.model.Event;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.TimerEventDefinition;
+import org.flowable.bpmn.model.UserTask;
+
+/** The engine's record of how the latest activities of one process instance have ended. Empty for a case. */
+final class ActivityHistory {
+    private static final int MAX_RUNS = 2000;
+
+    private final InstanceRow instance;
+    private final List<FlowNode> nodes;
+
+    /** The runs of each activity and sequence flow, oldest first. */
+    private final ListMultimap<String, Run> runs;
+
+    ActivityHistory(InboxSession session, Definitions definitions, InstanceRow instance) {
+        this.instance = instance;
+        this.nodes = definitions
+                .process(instance.definition())
+                .map(process -> process.findFlowElementsOfType(FlowNode.class))
+                .orElse(List.of());
+        ActivityTable table = instance.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
+        this.runs =
+                Multimaps.index(Lists.reverse(session.progress().runs(table, instance.id(), MAX_RUNS)), Run::activity);
+    }
+
+    /** Returns the ids under which the engine may record a flow. It makes one up for a flow that has none. */
+    static Stream<String> recordedIds(SequenceFlow flow) {
+        return Stream.of(flow.getId(), "_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef());
+    }
+
+    InstanceRow instance() {
+        return instance;
+    }
+
+    List<FlowNode> nodes() {
+        return nodes;
+    }
+
+    /** Returns an entry for each time that a timer has fired or a user task was completed; none for other nodes. */
+    List<? extends Timeline.Entry> entries(FlowNode node) {
+        if (node instanceof UserTask) {
+            return completions(node)
+                    .map(at -> new Timeline.Completed(at, instance.id(), node.getId()))
+                    .toList();
+        } else if (node instanceof Event event
+                && event.getEventDefinitions().stream().anyMatch(TimerEventDefinition.class::isInstance)) {
+            return completions(node)
+                    .map(at -> new Timeline.Fired(at, instance.id(), node.getId()))
+                    .toList();
+        }
+        return List.of();
+    }
+
+    /** Returns the runs of a node that were ended from outside, oldest first. */
+    List<Run> interrupted(FlowNode node) {
+        return ended(node).filter(run -> !wasCompleted(node, run)).toList();
+    }
+
+    private Stream<Instant> completions(FlowNode node) {
+        if (ProgressReader.isListener(node)) {
+            // A listener that does not interrupt can occur many times in one run. Each time it takes all of its flows.
+            return node.getOutgoingFlows().stream().limit(1).flatMap(this::taken);
+        }
+        return ended(node).filter(run -> wasCompleted(node, run)).map(run -> Objects.requireNonNull(run.ended()));
+    }
+
+    private Stream<Run> ended(FlowNode node) {
+        return runs.get(node.getId()).stream().filter(run -> run.ended() != null);
+    }
+
+    /** The engine may record no delete reason for a listener, or in an instance that ends early. Then the flows decide. */
+    private boolean wasCompleted(FlowNode node, Run run) {
+        Timeline.Status status = Timeline.Status.valueOf(instance.status());
+        if (ProgressReader.isListener(node)
+                || status == Timeline.Status.CANCELLED
+                || status == Timeline.Status.TERMINATED) {
+            return !run.cancelled()
+                    && node.getOutgoingFlows().stream()
+                            .flatMap(this::taken)
+                            .anyMatch(at -> !at.isBefore(run.started()));
+        }
+        return !run.cancelled();
+    }
+
+    private Stream<Instant> taken(SequenceFlow flow) {
+        return recordedIds(flow).flatMap(id -> runs.get(id).stream()).map(Run::started);
+    }
+}

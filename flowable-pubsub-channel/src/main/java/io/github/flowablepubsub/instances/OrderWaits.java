@@ -1,0 +1,152 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Relates the current and the interrupted waits of an order's instances to messages, within a transaction. A wait may
+ * have a key of its own, such as the number of one parcel.
+ */
+final class OrderWaits {
+    private static final int MAX_KEYS = 500;
+
+    /** The most messages of each unfinished state whose keys are compared with a subscription's hash. */
+    private static final int MAX_COMPARED = 2000;
+
+    private final InboxSession session;
+    private final ChannelRegistry channels;
+    private final List<WaitingInstance> current;
+    private final List<InterruptedWait> interrupted;
+
+    OrderWaits(InboxSession session, ChannelRegistry channels, List<ActivityHistory> histories) {
+        this.session = session;
+        this.channels = channels;
+        List<String> instances =
+                histories.stream().map(history -> history.instance().id()).toList();
+        this.current = instances.isEmpty() ? List.of() : withKeys(session, new WaitQuery(session, channels, instances));
+        this.interrupted = histories.stream()
+                .flatMap(history -> InterruptedWait.find(session, history).stream())
+                .sorted(Comparator.comparing(InterruptedWait::ended))
+                .toList();
+    }
+
+    /** Where the variables do not reveal a wait's key, an unfinished message does if its key has the same hash. */
+    private static List<WaitingInstance> withKeys(InboxSession session, WaitQuery query) {
+        List<WaitingInstance> waits = query.waiting(TimelineSearch.MAX_ENTRIES).instances();
+        Set<String> events = waits.stream()
+                .filter(wait -> wait.correlationKey() == null && !wait.nullKey())
+                .map(WaitingInstance::event)
+                .collect(Collectors.toSet());
+        Map<String, String> keysByHash = new HashMap<>();
+        for (Expectation expected : query.expectations()) {
+            if (events.contains(expected.event())) {
+                Set<String> parameters = expected.point().parameters().keySet();
+                for (String key : session.progress().unfinishedKeys(Keys.indexed(expected.event()), MAX_COMPARED)) {
+                    CorrelationLookup.hashes(Keys.original(key), parameters).forEach(hash -> keysByHash.put(hash, key));
+                }
+            }
+        }
+        if (keysByHash.isEmpty()) {
+            return waits;
+        }
+        List<WaitRow> rows = query.newest(MAX_KEYS);
+        Map<String, WaitingInstance> keyed =
+                Maps.uniqueIndex(query.describe(rows, keysByHash), WaitingInstance::subscription);
+        return waits.stream()
+                .map(wait -> keyed.getOrDefault(wait.subscription(), wait))
+                .toList();
+    }
+
+    List<WaitingInstance> current() {
+        return current;
+    }
+
+    /**
+     * Returns the undelivered messages with the key and event of a wait. A delivered one is found by its instance, or
+     * belongs to another order with that key.
+     */
+    List<InboxMessage> undeliveredMessages() {
+        SetMultimap<String, String> eventsByKey = LinkedHashMultimap.create();
+        for (WaitingInstance wait : current) {
+            if (wait.correlationKey() != null) {
+                eventsByKey.put(wait.correlationKey(), Keys.indexed(wait.event()));
+            }
+        }
+        interrupted.forEach(wait -> wait.keys().forEach(key -> eventsByKey.put(key, Keys.indexed(wait.event()))));
+        if (eventsByKey.isEmpty()) {
+            return List.of();
+        }
+        List<String> keys = eventsByKey.keySet().stream().limit(MAX_KEYS).toList();
+        return session.progress().undelivered(keys, TimelineSearch.MAX_ENTRIES).stream()
+                .filter(message -> eventOf(message) == null
+                        || eventsByKey.containsEntry(message.correlationKey(), eventOf(message)))
+                .toList();
+    }
+
+    /** Returns an entry for each undelivered message of the order that was published before its wait was interrupted. */
+    List<Timeline.Missed> missed(Collection<InboxMessage> messages) {
+        return messages.stream()
+                .filter(message -> message.state() != MessageState.DONE)
+                .flatMap(message -> missed(message, messages).stream())
+                .toList();
+    }
+
+    private Optional<Timeline.Missed> missed(InboxMessage message, Collection<InboxMessage> all) {
+        Instant came =
+                Comparators.min(message.publishedAt(), message.receivedAt()).toInstant();
+        return interrupted.stream()
+                .filter(wait -> Keys.indexed(wait.event()).equals(eventOf(message)) && came.isBefore(wait.ended()))
+                .filter(wait -> wait.keys().isEmpty() || wait.keys().contains(message.correlationKey()))
+                .filter(wait -> all.stream().noneMatch(other -> wasDeliveredInstead(other, message, wait)))
+                .findFirst()
+                .map(wait -> new Timeline.Missed(
+                        wait.ended(), message.id(), wait.event(), wait.instance(), wait.activity()));
+    }
+
+    /**
+     * The order has missed nothing if it got a message with the same event and key, unless that one belongs to an
+     * earlier round of a loop. If the wait may have had another key, it probably did.
+     */
+    private static boolean wasDeliveredInstead(InboxMessage other, InboxMessage message, InterruptedWait wait) {
+        return other.state() == MessageState.DONE
+                && Objects.equals(other.eventKey(), message.eventKey())
+                && Objects.equals(other.correlationKey(), message.correlationKey())
+                && (wait.keys().size() > 1 || other.receivedAt().toInstant().isAfter(wait.started()));
+    }
+
+    /** Returns what a wait calls the message: its event key, or the name of the plain BPMN message. */
+    private @Nullable String eventOf(InboxMessage message) {
+        String name = messageName(message);
+        return name == null ? message.eventKey() : Keys.indexed(name);
+    }
+
+    /** Returns the name of the plain BPMN message as which a message is delivered; null for a registry event. */
+    @Nullable
+    String messageName(InboxMessage message) {
+        return channels.find(message.channel())
+                .map(channel -> channel.config().correlation())
+                .map(target -> target.messageName())
+                .orElse(null);
+    }
+}
