@@ -18,14 +18,15 @@ type Channels = {
   relay: boolean;
   channels: Channel[];
   pauses: Pause[];
-  stuckDeliveries: { row: number; correlationKey?: string; activity?: string; seconds: number }[];
+  stuckDeliveries: Stuck[];
 };
+type Stuck = { channel: string; row?: number; correlationKey?: string; activity?: string; seconds: number };
 
 type Group = ChannelKey & { state: string; reason?: string; messages: number; oldest: string; newest: number; advice?: string };
 type Groups = { groups: Group[]; complete: boolean };
 type Message = ChannelKey & {
   id: number; messageId: string; event?: string; tenant?: string; correlationKey?: string; orderKey: string; orderingKey?: string;
-  state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string; cause?: string; exception?: string; entered: boolean;
+  state: string; reason?: string; attempts: number; duplicates: number; by?: string; error?: string; cause?: string; exception?: string; entered: boolean; retryableFiltered: boolean;
   publishedAt: string; receivedAt: string; nextAttempt?: string; waitingSince?: string; alarmedAt?: string; failedSince?: string;
 };
 type MessageFailure = ChannelKey & { state: string; reason: string; activity?: string; exception?: string; since: string; ids: number[]; examples: Message[] };
@@ -55,7 +56,7 @@ type Findings = { findings: Finding[]; hints?: Finding[] };
 
 /** A row of the overview. `name` is its plain text for screen readers, and `where` has a second line in small type. */
 type Problem = {
-  severity: "STOPPED" | "FAILING" | "STALLED"; count: number; href?: string; name: string; what: Content; cause?: Content;
+  severity: "MODEL" | "STOPPED" | "FAILING" | "STALLED"; count: number; href?: string; name: string; what: Content; cause?: Content;
   where: [Content, string?]; since?: string; action?: Content; details(): Promise<Content>;
 };
 
@@ -94,7 +95,9 @@ type JobMembers = { jobs: FailedJob[]; keys: Record<string, string>; retryable: 
 type Entry = { at: string } & (
   | { kind: "STARTED" | "ENDED"; instance: string }
   | { kind: "REACHED"; instance: string; activity: string }
-  | { kind: "RECEIVED"; row: number; channel: string; event?: string; state: string; reason?: string }
+  | { kind: "FIRED" | "COMPLETED"; instance: string; activity: string }
+  | { kind: "MISSED"; row: number; event: string; instance: string; activity: string }
+  | { kind: "RECEIVED"; row: number; channel: string; event?: string; messageName?: string; correlationKey?: string; state: string; reason?: string }
   | { kind: "DELIVERED"; event?: string; instance: string; activity?: string }
   | { kind: "SENT"; channel: string; event: string; instance: string; activity: string }
   | { kind: "UNCONFIRMED"; event: string; instance: string; activity: string }
@@ -105,7 +108,11 @@ type Timeline = {
   moreSuggestions: boolean;
 };
 type Strays = { misspelt: Message[]; keyless: { filter: Filter; messages: number }[] };
-type Circumstances = { pauses: Pause[]; strays: Strays; messages: MessageDetails[] };
+/** `messages` are the order's unfinished ones, most urgent first. `queues` is loaded only if one of them is open. */
+type Circumstances = { pauses: Pause[]; strays: Strays; messages: MessageDetails[]; queues: Group[]; stuck: Pick<Stuck, "channel" | "activity">[] };
+type Facts = Timeline & Circumstances & { order: Order; doubts: Content[] };
+/** `advised` becomes the one filled button. A `calm` verdict needs no operator. */
+type Verdict = { why: Content; next?: Content; advised?: HTMLElement | false; actions?: Content; calm?: boolean };
 type Order = {
   key?: string;
   instance(id: string): Instance | undefined;

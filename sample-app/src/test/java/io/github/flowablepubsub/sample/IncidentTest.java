@@ -206,7 +206,7 @@ class IncidentTest extends ConsoleFixture {
     void aMessageUnderAnotherSpellingIsShownAsAGuess() throws IOException {
         review(startClaim("CLM-1025"));
         assess("CLM-1026", MessageState.WAITING);
-        assertThat(diagnosis("CLM-1025")).contains(NOTHING_TO_DO);
+        assertThat(diagnosis("CLM-1025")).contains("It has waited since").doesNotContain(NOTHING_TO_DO, "CLM-1026");
 
         assess("CLM1025", MessageState.WAITING);
         assess("CLM-1025 ", MessageState.WAITING);

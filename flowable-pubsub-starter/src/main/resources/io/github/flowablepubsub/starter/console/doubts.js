@@ -1,4 +1,4 @@
-/** What may be wrong with a running order, although its own messages and jobs do not show it. */
+/** What may be wrong with an order, although its own messages and jobs do not show it. */
 import { get, query } from "./api.js";
 import { address } from "./filter.js";
 import { keyText } from "./keys.js";
@@ -42,10 +42,10 @@ function total({ counts }) {
  * @param {Order} order
  * @returns {Content[]}
  */
-export function listDoubts({ instances }, { misspelt, keyless }, order) {
+export function listDoubts({ instances, entries }, { misspelt, keyless }, order) {
   const roots = instances.filter((instance) => !instance.ended && !order.callerOf(instance.id) && keyOf(instance));
   const twins = [...Map.groupBy(roots, (instance) => JSON.stringify([instance.name, instance.tenant, keyOf(instance)])).values()].filter((same) => same.length > 1);
-  return [...twins.map(showTwins), ...misspelt.map(showMisspelt), ...keyless.map(showKeyless)];
+  return [...twins.map(showTwins), ...showDiscardedInTime(entries), ...misspelt.map(showMisspelt), ...keyless.map(showKeyless)];
 }
 
 /** @param {Instance} instance */
@@ -57,6 +57,18 @@ function keyOf({ businessKey = "", correlationKey = businessKey }) {
 function showTwins(same) {
   const fact = `${same.length} instances of ${same[0].name} run for the key ${keyText(keyOf(same[0]))}.`;
   return [el("b", {}, fact), " If that is not intended, cancel all but one in Flowable."];
+}
+
+/**
+ * Messages that came in time, and that the channel's policy has discarded. An operator who discards one knows of it.
+ * @param {Entry[]} entries
+ */
+function showDiscardedInTime(entries) {
+  return entries
+    .filter((entry) => entry.kind === "MISSED")
+    .filter(({ row }) => entries.some((entry) => entry.kind === "RECEIVED" && entry.row === row && entry.state === "DISCARDED"))
+    .filter(({ row }) => !entries.some((entry) => entry.kind === "ACTION" && entry.audit.row === row && entry.audit.action === "DISCARD"))
+    .map(({ row, event }) => [el("b", {}, `A message ${event} came before the wait ended, but was discarded.`), " ", el("a", { href: "#/" + row }, "Open that message")]);
 }
 
 /** @param {Message} message */

@@ -1,13 +1,14 @@
 /** One order: why it stands still, what has failed, what it waits for, its diagrams, instances and timeline. */
 import { get, query } from "./api.js";
+import { answers, unfinishedMessages } from "./arrivals.js";
 import { loadDiagram } from "./diagram.js";
 import { showFailedJobs } from "./jobs.js";
 import { keyText } from "./keys.js";
-import { el, fill, orderLink, table, time, timeAndAge } from "./page.js";
+import { badge, el, fill, orderLink, table, time, timeAndAge } from "./page.js";
 import { refresh } from "./refresh.js";
 import { showUnsent } from "./sends.js";
 import { loadCircumstances, showStandstill } from "./standstill.js";
-import { showEnding, statusLabel } from "./status.js";
+import { ownKey, showEnding, statusLabel } from "./status.js";
 import { showTimeline } from "./timeline.js";
 import { showStatus } from "./waiting.js";
 
@@ -47,8 +48,9 @@ async function loadOrder(q) {
  */
 async function showFound(q, found, circumstances) {
   const order = orderOf(found.instances);
+  const roots = found.instances.filter(({ id }) => !order.callerOf(id));
   return [
-    el("h2", {}, keyText(order.key ?? q)),
+    el("h2", {}, keyText(order.key ?? (roots.length === 1 ? roots[0].name : q))),
     showStandstill(found, circumstances, order),
     showSuggestions(found),
     found.entries.length === 0 && showWhatWasSearched(q, found),
@@ -92,7 +94,7 @@ export async function showOrder(timeline) {
  * @param {Instance[]} instances
  * @returns {Order}
  */
-function orderOf(instances) {
+export function orderOf(instances) {
   const byId = new Map(instances.map((instance) => [instance.id, instance]));
   /** @type {Order["callerOf"]} */
   const callerOf = (id) => byId.get(byId.get(id)?.caller ?? "");
@@ -133,7 +135,9 @@ function showFailures({ failedJobs, unsent }, order) {
  * @param {Timeline} timeline
  * @param {Order} order
  */
-function showWaiting({ instances, waiting, entries }, order) {
+function showWaiting(timeline, order) {
+  const { instances, waiting, entries } = timeline;
+  const unfinished = unfinishedMessages(timeline);
   const reached = entries.filter((entry) => entry.kind === "REACHED");
   const steps = instances.flatMap(({ id, positions }) =>
     positions
@@ -144,7 +148,11 @@ function showWaiting({ instances, waiting, entries }, order) {
       }),
   );
   /** @param {Wait} wait */
-  const showWait = (wait) => [wait.activity && order.activity(wait.instance, wait.activity), order.link(wait.instance), wait.event, timeAndAge(wait.since), showStatus(wait)];
+  const showWait = (wait) => {
+    const arrived = unfinished.find((message) => answers(message, wait));
+    const status = arrived ? [el("a", { href: "#/" + arrived.row }, "Arrived"), " ", badge(arrived.state, arrived.reason)] : showStatus(wait);
+    return [wait.activity && order.activity(wait.instance, wait.activity), order.link(wait.instance), wait.event + ownKey(wait, order), timeAndAge(wait.since), status];
+  };
   const rows = [...waiting.filter(({ optional }) => !optional).map(showWait), ...steps, ...waiting.filter(({ optional }) => optional).map(showWait)];
   return rows.length > 0 && [el("h3", {}, "Waiting now"), table("Waiting now", ["Activity", "Process", "Waits for", "Since", "Status"], rows)];
 }

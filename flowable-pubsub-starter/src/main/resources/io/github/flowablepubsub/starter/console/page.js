@@ -44,6 +44,17 @@ function build(element, attributes, content) {
   return element;
 }
 
+/**
+ * Fills a button or link, to mark it as the advised action.
+ * @param {HTMLElement | false | undefined} action
+ */
+export function advise(action) {
+  if (action) {
+    action.classList.add("main");
+  }
+  return action;
+}
+
 /** @type {Record<string, string[]>} */
 const STATES = {
   PARKED: ["◆", "Parked"],
@@ -92,6 +103,11 @@ export function reasonLabel(reason) {
 /** @param {{ state: string, reason?: string }} message */
 export function isFailing({ state, reason = "" }) {
   return state === "OPEN" && reason.endsWith("_FAILED");
+}
+
+/** @param {{ state: string, reason?: string }} message */
+export function isQueued(message) {
+  return message.state === "OPEN" && message.reason !== "IN_WORK" && !isFailing(message);
 }
 
 /**

@@ -1,26 +1,39 @@
 /** The first sentence of an order's page: why it stands still, and the action that helps. */
 import { get, session } from "./api.js";
+import { aboutMessage, failingMessage, lateMessage, missedMessage, nameOf, openLink, parkedMessage, queuedMessage, unfinishedMessages } from "./arrivals.js";
 import { resumeButton } from "./channels.js";
 import { listDoubts, loadStrays } from "./doubts.js";
 import { enterButton } from "./enter.js";
 import { retryButton } from "./jobs.js";
-import { el, isFailing, sentence, time } from "./page.js";
-import { act } from "./repair.js";
+import { advise, el, isQueued, sentence, time } from "./page.js";
 import { retrySendButton } from "./sends.js";
-import { awaited, showPlace } from "./status.js";
-
-/**
- * @typedef {{ why: Content, next?: Content, action?: Content }} Cause
- * @typedef {Timeline & Circumstances & { order: Order, doubts: Content[] }} Facts
- */
+import { awaited, lastEnded, showPlace } from "./status.js";
 
 /** The most unfinished messages whose details are loaded, most urgent first. */
 const MAX_MESSAGES = 5;
 const MAX_WAITS = 3;
-const URGENCY = ["PARKED", "OPEN", "WAITING"];
 
-/** What needs an operator. The first that applies is shown. */
-const PROBLEMS = [lateMessage, troubledMessage, failedJob, failedSend, pausedChannel, suspension, nullKey, overdueMessage];
+/**
+ * The first verdict that applies is shown. A message that has arrived always goes before "overdue", whose advice to
+ * enter the message would book it twice.
+ * @type {((facts: Facts) => Verdict | undefined)[]}
+ */
+const VERDICTS = [
+  missedMessage,
+  lateMessage,
+  parkedMessage,
+  failingMessage,
+  failedJob,
+  failedSend,
+  pausedChannel,
+  suspension,
+  nullKey,
+  queuedMessage,
+  otherMessageThanOverdue,
+  overdueMessage,
+  ordinaryWait,
+  withoutRunningInstance,
+];
 
 /**
  * Loads what explains a standstill, besides the timeline.
@@ -28,12 +41,16 @@ const PROBLEMS = [lateMessage, troubledMessage, failedJob, failedSend, pausedCha
  * @returns {Promise<Circumstances>}
  */
 export async function loadCircumstances(timeline) {
-  const unfinished = timeline.entries
-    .filter((entry) => entry.kind === "RECEIVED")
-    .filter(({ state }) => URGENCY.includes(state))
-    .toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state));
-  const [{ pauses }, strays, ...messages] = await Promise.all([get("/channels"), loadStrays(timeline), ...unfinished.slice(0, MAX_MESSAGES).map(({ row }) => get("/" + row))]);
-  return { pauses, strays, messages };
+  const unfinished = unfinishedMessages(timeline).slice(0, MAX_MESSAGES);
+  /** @type {[Channels, Strays, Pick<Groups, "groups">, ...MessageDetails[]]} */
+  const [{ pauses, stuckDeliveries }, strays, { groups }, ...messages] = await Promise.all([
+    get("/channels"),
+    loadStrays(timeline),
+    unfinished.some(isQueued) ? get("/groups") : { groups: [] },
+    ...unfinished.map(async ({ row, messageName }) => ({ ...(await get("/" + row)), messageName })),
+  ]);
+  // A delivery's running time would make each refresh redraw the page.
+  return { pauses, strays, messages, queues: groups, stuck: stuckDeliveries.map(({ channel, activity }) => ({ channel, activity })) };
 }
 
 /**
@@ -44,84 +61,34 @@ export async function loadCircumstances(timeline) {
 export function showStandstill(timeline, circumstances, order) {
   const doubts = listDoubts(timeline, circumstances.strays, order);
   const facts = { ...timeline, ...circumstances, order, doubts };
-  const problem = PROBLEMS.map((find) => find(facts)).find(Boolean);
-  const cause = problem ?? ordinaryWait(facts) ?? withoutRunningInstance(facts);
+  const verdict = VERDICTS.map((find) => find(facts)).find(Boolean);
   return (
-    cause &&
+    verdict &&
     el(
       "div",
-      { class: problem || doubts.length > 0 ? "diagnosis problem" : "diagnosis" },
-      el("p", { class: "title" }, cause.why),
-      cause.next && el("p", {}, cause.next),
+      { class: verdict.calm && doubts.length === 0 ? "diagnosis" : "diagnosis problem" },
+      el("p", { class: "title" }, verdict.why),
+      verdict.next && el("p", {}, verdict.next),
       doubts.map((doubt) => el("p", { class: "doubt" }, doubt)),
-      cause.action && el("p", { class: "actions" }, cause.action),
+      (verdict.advised || verdict.actions) && el("p", { class: "actions" }, advise(verdict.advised), verdict.actions),
     )
-  );
-}
-
-/**
- * A cause that the message's own page resolves.
- * @param {MessageDetails} message
- * @param {Content} why
- * @returns {Cause}
- */
-function aboutMessage({ id, diagnosis }, why) {
-  return { why, next: sentence(`${diagnosis.cause} ${diagnosis.nextStep}`), action: el("a", { href: "#/" + id }, "Open the message") };
-}
-
-/** @param {MessageDetails} message */
-function nameOf({ event }) {
-  return event ? `message ${event}` : "message";
-}
-
-/**
- * @param {Facts} facts
- * @returns {Cause | undefined}
- */
-function lateMessage(facts) {
-  const last = lastEnded(facts);
-  const [message] = facts.messages;
-  if (!last || message?.reason !== "NO_MATCH" || message.state === "OPEN") {
-    return undefined;
-  }
-  const late = Date.parse(message.receivedAt) > Date.parse(last.ended ?? "");
-  const entered = message.diagnosis.enteredInstead !== undefined && " An operator had entered a message in its place.";
-  return {
-    why: `The ${nameOf(message)} ${late ? "came after the end of this order" : "was not delivered before this order ended"}.`,
-    next: [facts.order.link(last.id), " ", showPlace(last), ".", entered, " Discard the message, unless another instance will need it."],
-    action: [session.mayWrite && el("button", { click: () => act("discard", message) }, "Discard the message"), el("a", { href: "#/" + message.id }, "Open the message")],
-  };
-}
-
-/** @param {Facts} facts */
-function troubledMessage({ messages }) {
-  const parked = messages.find(({ state }) => state === "PARKED");
-  if (parked) {
-    return aboutMessage(parked, `The ${nameOf(parked)} has arrived, but is parked.`);
-  }
-  const failing = messages.find(isFailing);
-  return (
-    failing && {
-      ...aboutMessage(failing, `The ${nameOf(failing)} has arrived, but its delivery fails.`),
-      next: "Its page has the error. Fix the cause; the delivery is retried meanwhile.",
-    }
   );
 }
 
 /**
  * @param {Content} what
  * @param {FailedJob | Send} job
- * @param {Content} action
- * @returns {Cause}
+ * @param {HTMLElement | false} retry
+ * @returns {Verdict}
  */
-function failure(what, { state, nextAttempt }, action) {
+function failure(what, { state, nextAttempt }, retry) {
   if (state === "SUSPENDED") {
     return { why: [what, " has failed, and its instance is suspended."], next: "Fix the cause below, and activate the instance in Flowable." };
   }
   if (state === "DEAD_LETTERED") {
-    return { why: [what, " has failed, and is out of retries."], next: "Fix the cause below, then retry.", action };
+    return { why: [what, " has failed, and is out of retries."], next: "Fix the cause below, then retry.", advised: retry };
   }
-  return { why: [what, " has failed, and ", nextAttempt ? ["is retried at ", time(nextAttempt)] : "is being retried", "."], next: "Fix the cause below.", action };
+  return { why: [what, " has failed, and ", nextAttempt ? ["is retried at ", time(nextAttempt)] : "is being retried", "."], next: "Fix the cause below.", actions: retry };
 }
 
 /** @param {Facts} facts */
@@ -137,19 +104,19 @@ function failedSend({ unsent }) {
 }
 
 /** @param {Facts} facts */
-function pausedChannel({ pauses, messages, waiting, instances }) {
-  /** @type {(pause: Pause, consequence: string) => Cause} */
+function pausedChannel({ pauses, messages, waiting, instances, order }) {
+  /** @type {(pause: Pause, consequence: string) => Verdict} */
   const paused = (pause, consequence) => ({
     why: `The channel ${pause.channel} is paused, ${consequence}.`,
     next: `${pause.actor} paused it: ${pause.why}`,
-    action: session.mayPause && resumeButton(pause),
+    advised: session.mayPause && resumeButton(pause),
   });
   /** @type {(pause: Pause, wait: Wait) => boolean} */
   const reaches = ({ channelTenant }, wait) => !channelTenant || instances.some(({ id, tenant }) => id === wait.instance && tenant === channelTenant);
   for (const pause of pauses) {
     const held = messages.find(({ channel, channelTenant = "" }) => channel === pause.channel && channelTenant === (pause.channelTenant ?? ""));
     if (held) {
-      return paused(pause, `so the ${nameOf(held)} is not delivered`);
+      return paused(pause, `so the ${nameOf(held, order)} is not delivered`);
     }
   }
   for (const wait of waiting.filter(({ optional }) => !optional)) {
@@ -164,7 +131,7 @@ function pausedChannel({ pauses, messages, waiting, instances }) {
 
 /**
  * @param {Facts} facts
- * @returns {Cause | undefined}
+ * @returns {Verdict | undefined}
  */
 function suspension({ instances, messages, order }) {
   const suspended = instances.find(({ status }) => status === "SUSPENDED");
@@ -172,12 +139,12 @@ function suspension({ instances, messages, order }) {
     return { why: [order.link(suspended.id), " is suspended."], next: "Activate the instance in Flowable. Its messages wait meanwhile, and do not expire." };
   }
   const held = messages.find(({ reason }) => reason === "SUSPENDED");
-  return held && aboutMessage(held, `The ${nameOf(held)} has arrived, but its receiver is suspended.`);
+  return held && aboutMessage(held, `The ${nameOf(held, order)} has arrived, but its receiver is suspended.`);
 }
 
 /**
  * @param {Facts} facts
- * @returns {Cause | undefined}
+ * @returns {Verdict | undefined}
  */
 function nullKey({ waiting }) {
   const wait = waiting.find((each) => each.nullKey && !each.optional);
@@ -185,25 +152,50 @@ function nullKey({ waiting }) {
 }
 
 /**
+ * A message that no wait matches, beside an overdue wait. It may be early, or have the wrong event or key.
  * @param {Facts} facts
- * @returns {Cause | undefined}
+ * @returns {Verdict | undefined}
  */
-function overdueMessage({ waiting }) {
-  const wait = waiting.find(({ overdue }) => overdue);
+function otherMessageThanOverdue(facts) {
+  const [message] = facts.messages;
+  const overdue = message && overdueMessage(facts);
   return (
-    wait && {
-      why: [`The message ${wait.event} has been overdue since `, time(wait.expectedBy ?? wait.since), "."],
-      next: ["Ask its publisher. ", session.mayEdit ? "If the event has happened, you can enter the message." : "Entering it here needs a write role and flowable.pubsub.admin.show-payload."],
-      action: [enterButton(wait), el("a", { href: "#/messages" }, "Show unfinished messages")],
+    overdue && {
+      why: `The ${nameOf(message, facts.order)} has arrived, but the order waits for another one.`,
+      next: [overdue.why, " Check that the message that has arrived was not meant as that one. ", overdue.next],
+      advised: openLink(message),
+      actions: [overdue.advised, overdue.actions],
     }
   );
 }
 
 /**
  * @param {Facts} facts
- * @returns {Cause | undefined}
+ * @returns {Verdict | undefined}
  */
-function ordinaryWait({ instances, waiting, unsent, messages, order, doubts }) {
+function overdueMessage({ waiting, order, doubts }) {
+  const wait = waiting.find(({ overdue }) => overdue);
+  if (!wait) {
+    return undefined;
+  }
+  const mayHaveArrived = doubts.length > 0 || wait.correlationKey === undefined;
+  return {
+    why: [`The ${nameOf(wait, order)} has been overdue since `, time(wait.expectedBy ?? wait.since), "."],
+    next: [
+      wait.correlationKey === undefined && "Its key is not known, so look for it among the unfinished messages first. ",
+      "Ask its publisher. ",
+      session.mayEdit ? "If the event has happened, you can enter the message." : "Entering it here needs a write role and flowable.pubsub.admin.show-payload.",
+    ],
+    advised: !mayHaveArrived && enterButton(wait),
+    actions: [mayHaveArrived && enterButton(wait), el("a", { href: "#/messages" }, "Show unfinished messages")],
+  };
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+function ordinaryWait({ instances, entries, waiting, unsent, messages, order }) {
   const running = instances.filter(({ ended }) => !ended);
   if (running.length === 0) {
     return undefined;
@@ -216,38 +208,36 @@ function ordinaryWait({ instances, waiting, unsent, messages, order, doubts }) {
   const own = positions.filter(({ kind }) => kind !== "JOIN" && kind !== "CALL");
   const known = [
     ...new Set(unsent.map(({ event }) => `${event} to be sent`)),
-    ...new Set(expected.map(({ event }) => `the message ${event}`)),
+    ...new Set(expected.map((wait) => `the ${nameOf(wait, order)}`)),
     ...own.map(awaited),
   ];
   const waits = known.length > 0 ? known : positions.map(awaited);
   const list = waits.slice(0, MAX_WAITS).map((wait, index) => [index > 0 && " and for ", wait]);
   const why = waits.length > 0 ? ["This order waits for ", list, waits.length > MAX_WAITS && ", among others", "."] : [order.link(running[0].id), " is running."];
+  const since = earliest([...[...expected, ...unsent].map((wait) => wait.since), ...entries.filter(({ kind }) => kind === "REACHED").map(({ at }) => at)]);
+  const deadline = earliest(expected.map(({ expectedBy }) => expectedBy));
   const [message] = messages;
-  if (message) {
-    return { ...aboutMessage(message, why), next: [`The ${nameOf(message)} has arrived. `, sentence(message.diagnosis.cause)] };
-  }
-  if (own.some(({ kind }) => kind === "USER_TASK")) {
-    return { why, next: "It continues when somebody completes the task." };
-  }
-  return { why, next: doubts.length === 0 && "There is nothing to do." };
+  const next = [
+    since && ["It has waited since ", time(since), deadline && [", and becomes overdue at ", time(deadline)], ". "],
+    !deadline && expected.length > 0 && "No deadline is set for the message. ",
+    own.some(({ kind }) => kind === "USER_TASK") && "It continues when somebody completes the task. ",
+    message && [`The ${nameOf(message, order)} has arrived. `, sentence(message.diagnosis.cause)],
+  ];
+  return { why, next, actions: message && openLink(message), calm: true };
+}
+
+/** @param {(string | undefined)[]} times */
+function earliest(times) {
+  return times.flatMap((each) => each ?? []).toSorted((a, b) => Date.parse(a) - Date.parse(b)).at(0);
 }
 
 /**
  * @param {Facts} facts
- * @returns {Cause | undefined}
+ * @returns {Verdict | undefined}
  */
 function withoutRunningInstance(facts) {
   const last = lastEnded(facts);
   const why = last ? [facts.order.link(last.id), " ", showPlace(last), "."] : "No instance with this key was found.";
   const [message] = facts.messages;
-  return message ? aboutMessage(message, why) : last && { why };
-}
-
-/**
- * The instance that ended last, unless one still runs.
- * @param {Facts} facts
- */
-function lastEnded({ instances, order }) {
-  const roots = instances.every(({ ended }) => ended) ? instances.filter(({ id }) => !order.callerOf(id)) : [];
-  return roots.toSorted((a, b) => Date.parse(b.ended ?? "") - Date.parse(a.ended ?? "")).at(0);
+  return message ? { ...aboutMessage(message, why), calm: true } : last && { why, calm: true };
 }

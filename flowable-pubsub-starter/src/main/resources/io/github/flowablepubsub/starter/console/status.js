@@ -1,4 +1,5 @@
 /** The words for an instance's status. */
+import { keyText } from "./keys.js";
 import { time } from "./page.js";
 
 /** The label of each status, and the verb that says it. */
@@ -35,6 +36,24 @@ export function showPlace(instance) {
  */
 export function showEnding({ ending }) {
   return [ending?.subProcess && `, in the sub-process “${ending.subProcess}”`, ending?.endEvent && `, with the end event “${ending.endEvent}”`];
+}
+
+/**
+ * The instance that ended last, unless one still runs.
+ * @param {Facts} facts
+ */
+export function lastEnded({ instances, order }) {
+  const roots = instances.every(({ ended }) => ended) ? instances.filter(({ id }) => !order.callerOf(id)) : [];
+  return roots.toSorted((a, b) => Date.parse(b.ended ?? "") - Date.parse(a.ended ?? "")).at(0);
+}
+
+/**
+ * The key of a message or wait, to follow its event: " for P-2". Empty if it is the order's key.
+ * @param {{ correlationKey?: string }} part
+ * @param {Order} order
+ */
+export function ownKey({ correlationKey }, order) {
+  return correlationKey && correlationKey !== order.key ? ` for ${keyText(correlationKey)}` : "";
 }
 
 /**

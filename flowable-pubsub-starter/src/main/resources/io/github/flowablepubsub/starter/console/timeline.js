@@ -1,7 +1,7 @@
 /** What has happened to one order, oldest first. */
 import { showAction } from "./audit.js";
 import { badge, el, time } from "./page.js";
-import { awaited, showEnding, statusVerb } from "./status.js";
+import { awaited, ownKey, showEnding, statusVerb } from "./status.js";
 
 /**
  * @param {Timeline} timeline
@@ -37,8 +37,14 @@ function showEntry(entry, order, entered) {
       const position = order.instance(entry.instance)?.positions.find(({ activity }) => activity === entry.activity);
       return position && [order.link(entry.instance), " began to wait for ", awaited(position)];
     }
+    case "FIRED":
+      return [`The timer “${order.activity(entry.instance, entry.activity)}” fired in `, order.link(entry.instance)];
+    case "COMPLETED":
+      return [`The user task “${order.activity(entry.instance, entry.activity)}” was completed in `, order.link(entry.instance)];
+    case "MISSED":
+      return [el("b", {}, "The wait ended"), " in ", where(entry), ", although ", el("a", { href: "#/" + entry.row }, entry.event), " had been published"];
     case "RECEIVED":
-      return [entered.has(entry.row) ? "Entered " : "Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
+      return [entered.has(entry.row) ? "Entered " : "Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ownKey(entry, order), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
     case "DELIVERED":
       return [`${entry.event} triggered `, where(entry)];
     case "SENT":

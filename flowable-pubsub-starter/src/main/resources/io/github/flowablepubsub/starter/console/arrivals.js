@@ -1,0 +1,159 @@
+/** The verdicts on an order whose message has arrived, but is not delivered. */
+import { session } from "./api.js";
+import { nameOf as channelName } from "./channels.js";
+import { count, el, isFailing, isQueued, sentence, time } from "./page.js";
+import { act } from "./repair.js";
+import { lastEnded, ownKey, showPlace } from "./status.js";
+
+const URGENCY = ["PARKED", "OPEN", "WAITING"];
+
+/**
+ * Whether a message has the event and key of a wait.
+ * @param {{ event?: string, messageName?: string, correlationKey?: string }} message
+ * @param {Wait} wait
+ */
+export function answers({ event, messageName = event, correlationKey }, wait) {
+  return messageName === wait.event && correlationKey === wait.correlationKey;
+}
+
+/**
+ * The unfinished messages of an order: first those that it waits or has waited for, then by urgency.
+ * @param {Timeline} timeline
+ */
+export function unfinishedMessages({ entries, waiting }) {
+  const unfinished = entries.filter((entry) => entry.kind === "RECEIVED").filter(({ state }) => URGENCY.includes(state));
+  const needed = new Set(unfinished.filter((message) => waiting.some((wait) => answers(message, wait)) || missOf(entries, message.row)));
+  return unfinished.toSorted((a, b) => Number(needed.has(b)) - Number(needed.has(a)) || URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state));
+}
+
+/**
+ * @param {Entry[]} entries
+ * @param {number} row
+ */
+function missOf(entries, row) {
+  return entries.filter((entry) => entry.kind === "MISSED").find((entry) => entry.row === row);
+}
+
+/**
+ * Names a message or a wait: "message parcelDelivered for P-2".
+ * @param {{ event?: string, correlationKey?: string }} message
+ * @param {Order} order
+ */
+export function nameOf(message, order) {
+  return (message.event ? `message ${message.event}` : "message") + ownKey(message, order);
+}
+
+/** @param {Message} message */
+export function openLink({ id }) {
+  return el("a", { href: "#/" + id }, "Open the message");
+}
+
+/**
+ * A verdict that the message's own page resolves.
+ * @param {MessageDetails} message
+ * @param {Content} why
+ * @returns {Verdict}
+ */
+export function aboutMessage(message, why) {
+  return { why, next: sentence(`${message.diagnosis.cause} ${message.diagnosis.nextStep}`), advised: openLink(message) };
+}
+
+/**
+ * A message that came in time, but whose wait was ended before its delivery and has not begun again.
+ * @param {Timeline & Pick<Facts, "messages" | "order">} facts
+ * @returns {Verdict | undefined}
+ */
+export function missedMessage({ messages, entries, waiting, order }) {
+  const message = messages.find((each) => missOf(entries, each.id) && !waiting.some((wait) => answers(each, wait)));
+  const miss = message && missOf(entries, message.id);
+  if (!miss) {
+    return undefined;
+  }
+  const activity = order.activity(miss.instance, miss.activity);
+  const remedy = order.instance(miss.instance)?.ended
+    ? "The instance has ended, so correct its result in your own systems. Keep the message until then."
+    : `To apply the message, move the instance back to “${activity}” in Flowable${message.state === "PARKED" ? ", and retry the message" : ""}.`;
+  return {
+    why: `The ${nameOf(message, order)} came before the wait ended, but was not delivered.`,
+    next: ["It was published at ", time(message.publishedAt), `, and the wait at “${activity}” ended at `, time(miss.at), ". Check in the timeline what the order has done without it. ", remedy],
+    actions: openLink(message),
+  };
+}
+
+/**
+ * A message that is left over after the order's end.
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+export function lateMessage(facts) {
+  const last = lastEnded(facts);
+  const [message] = facts.messages;
+  if (!last || message?.reason !== "NO_MATCH" || message.state === "OPEN") {
+    return undefined;
+  }
+  const name = nameOf(message, facts.order);
+  const end = [facts.order.link(last.id), " ", showPlace(last), ".", message.diagnosis.enteredInstead !== undefined && " An operator had entered a message in its place."];
+  // A paused or disconnected consumer receives a message long after it was published.
+  if (Date.parse(message.publishedAt) <= Date.parse(last.ended ?? "")) {
+    return { why: `The ${name} was not delivered before this order ended.`, next: [end, " The message was published before that, so check whether the order needed it."], actions: openLink(message) };
+  }
+  return {
+    why: `The ${name} came after the end of this order.`,
+    next: [end, " Discard the message, unless another instance will need it."],
+    advised: session.mayWrite && el("button", { click: () => act("discard", message) }, "Discard the message"),
+    actions: openLink(message),
+  };
+}
+
+/** @param {Facts} facts */
+export function parkedMessage({ messages, order }) {
+  const parked = messages.find(({ state }) => state === "PARKED");
+  return parked && aboutMessage(parked, `The ${nameOf(parked, order)} has arrived, but is parked.`);
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+export function failingMessage({ messages, order }) {
+  const failing = messages.find(isFailing);
+  const next = "Its page has the error. Fix the cause; the delivery is retried meanwhile.";
+  return failing && { why: `The ${nameOf(failing, order)} has arrived, but its delivery fails.`, next, advised: openLink(failing) };
+}
+
+/**
+ * A message that is queued, or that the order waits for, and what it waits behind.
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+export function queuedMessage(facts) {
+  const { messages, waiting, order } = facts;
+  const candidates = messages.filter((each) => each.state === "OPEN" || waiting.some((wait) => answers(each, wait)));
+  const message = candidates.find(({ reason }) => reason !== "IN_WORK") ?? candidates.at(0);
+  if (!message) {
+    return undefined;
+  }
+  const { cause, nextStep, blockedBy } = message.diagnosis;
+  return {
+    why: `The ${nameOf(message, order)} has arrived, and ${message.reason === "IN_WORK" ? "is being delivered" : "waits for its delivery"}.`,
+    next: ["It was received at ", time(message.receivedAt), ". ", sentence(`${cause} ${nextStep}`), message.state === "OPEN" && showQueue(message, facts)],
+    advised: blockedBy !== undefined && el("a", { href: "#/" + blockedBy }, "Open the message ahead"),
+    actions: openLink(message),
+  };
+}
+
+/**
+ * What occupies the workers of a message's channel.
+ * @param {Message} message
+ * @param {Facts} facts
+ */
+function showQueue(message, { queues, stuck }) {
+  const own = queues.filter((group) => channelName(group) === channelName(message) && group.state === "OPEN");
+  const queued = own.filter(isQueued).reduce((sum, { messages }) => sum + messages, 0);
+  const running = own.find(({ reason }) => reason === "IN_WORK")?.messages ?? 0;
+  const activities = new Set(stuck.filter(({ channel }) => channel === message.channel).flatMap(({ activity }) => activity ?? []));
+  return [
+    queued + running > 1 && ` Channel ${channelName(message)} has ${count(queued, "queued message")}${running > 0 ? `, behind ${count(running)} in a long-running step` : ""}.`,
+    activities.size > 0 && ` On this node, delivery is stuck at ${[...activities].join(" and ")}: check what that step calls.`,
+  ];
+}
