@@ -7,8 +7,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -137,11 +140,12 @@ public final class HttpPublishing implements AutoCloseable {
             return;
         }
         List<PubsubMessage> all = server.published(topic);
-        reply(
-                exchange,
-                200,
-                "application/json",
-                MessageJson.of(all.subList(Math.max(0, all.size() - MAX_SHOWN), all.size())));
+        exchange.getResponseHeaders().set("Content-Type", "application/json; charset=utf-8");
+        exchange.sendResponseHeaders(200, 0); // chunked
+        try (Writer out =
+                new BufferedWriter(new OutputStreamWriter(exchange.getResponseBody(), StandardCharsets.UTF_8))) {
+            MessageJson.write(all.subList(Math.max(0, all.size() - MAX_SHOWN), all.size()), out);
+        }
     }
 
     private static Map<String, String> attributes(URI uri) {
@@ -157,12 +161,9 @@ public final class HttpPublishing implements AutoCloseable {
     }
 
     private static void reply(HttpExchange exchange, int status, String text) throws IOException {
-        reply(exchange, status, "text/plain", text);
-    }
 
-    private static void reply(HttpExchange exchange, int status, String type, String text) throws IOException {
         byte[] body = (text + "\n").getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
+        exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
         exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
     }

@@ -2,8 +2,11 @@ package io.github.flowablepubsub.server;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.PubsubMessage;
+import java.io.IOException;
+import java.io.Writer;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +21,14 @@ final class MessageJson {
 
     private MessageJson() {}
 
-    static String of(List<PubsubMessage> messages) {
-        return GSON.toJson(messages.stream().map(MessageJson::fields).toList());
+    /** Writes an array, with only one message's text in memory at a time. */
+    static void write(List<PubsubMessage> messages, Writer out) throws IOException {
+        JsonWriter json = GSON.newJsonWriter(out).beginArray();
+        for (PubsubMessage message : messages) {
+            GSON.toJson(fields(message), Map.class, json);
+        }
+        json.endArray();
+        out.write('\n');
     }
 
     private static Map<String, Object> fields(PubsubMessage message) {
