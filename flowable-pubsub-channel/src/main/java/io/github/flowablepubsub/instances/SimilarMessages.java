@@ -40,7 +40,7 @@ final class SimilarMessages {
                     .forEach(message -> candidates.put(message.id(), message));
         }
         session.operators()
-                .page(UNMATCHED, Long.MAX_VALUE, true, true, MAX_COMPARED)
+                .page(UNMATCHED, Long.MAX_VALUE, true, true, false, MAX_COMPARED)
                 .forEach(message -> candidates.put(message.id(), message));
         return candidates.values().stream()
                 .filter(message -> UNMATCHED.states().contains(message.state()))

@@ -54,7 +54,7 @@ final class BulkRepair {
         this.transactions = transactions;
         this.repair = repair;
         this.kind = kind;
-        this.filter = MessageQueries.unfinished(filter);
+        this.filter = kind == Kind.RETRY ? MessageQueries.retryable(filter) : MessageQueries.unfinished(filter);
         this.actor = actor;
         this.why = why;
     }
@@ -71,7 +71,7 @@ final class BulkRepair {
         int left = max;
         Long cursor = from;
         while (cursor != null && left > 0) {
-            InboxPage page = queries.page(filter, cursor, newestFirst, Math.min(left, PAGE));
+            InboxPage page = queries.pageToRepair(filter, cursor, newestFirst, Math.min(left, PAGE));
             cursor = page.next();
             left -= page.messages().size();
             for (InboxMessage message : page.messages()) {

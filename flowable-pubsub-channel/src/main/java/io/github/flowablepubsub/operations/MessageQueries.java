@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.OperatorMapper.Match;
 import java.util.Comparator;
@@ -20,39 +21,45 @@ record MessageQueries(InboxTransactions transactions) {
 
     /** Returns one of many pages that are read in a row. */
     InboxPage page(InboxFilter filter, long after, boolean newest, int limit) {
-        return page(filter, after, newest, false, limit);
+        return page(filter, after, newest, false, false, limit);
+    }
+
+    /** Returns a page for a bulk operation, without the filtered messages that can't be retried. */
+    InboxPage pageToRepair(InboxFilter filter, long after, boolean newest, int limit) {
+        return page(filter, after, newest, false, true, limit);
     }
 
     /** Returns only the first page, oldest first. */
     InboxPage oldest(InboxFilter filter, int limit) {
-        return page(filter, 0, false, true, limit);
+        return page(filter, 0, false, true, false, limit);
     }
 
     /** Returns a page for a person, newest first. */
     InboxPage newest(InboxFilter filter, long before, int limit) {
-        return page(filter, before, true, true, limit);
+        return page(filter, before, true, true, false, limit);
     }
 
-    private InboxPage page(InboxFilter filter, long after, boolean newest, boolean fewPages, int limit) {
+    private InboxPage page(
+            InboxFilter filter, long after, boolean newest, boolean fewPages, boolean onlyRepairable, int limit) {
         // One extra row reveals whether there is another page.
-        List<InboxMessage> found =
-                transactions.call(session -> session.operators().page(filter, after, newest, fewPages, limit + 1));
+        List<InboxMessage> found = transactions.call(
+                session -> session.operators().page(filter, after, newest, fewPages, onlyRepairable, limit + 1));
         return found.size() <= limit
                 ? new InboxPage(found, null)
                 : new InboxPage(found.subList(0, limit), found.get(limit - 1).id());
     }
 
     List<InboxCount> count(InboxFilter filter) {
-        InboxFilter unfinished = unfinished(filter);
-        return transactions.call(session -> session.operators().count(unfinished, InboxGroups.LIMIT)).stream()
+        InboxFilter retryable = retryable(filter);
+        return transactions.call(session -> session.operators().count(retryable, InboxGroups.LIMIT)).stream()
                 .sorted(LARGEST_FIRST)
                 .toList();
     }
 
     InboxSelection select(InboxFilter filter, boolean newest) {
-        InboxFilter unfinished = unfinished(filter);
+        InboxFilter retryable = retryable(filter);
         List<Match> found =
-                transactions.call(session -> session.operators().matches(unfinished, newest, InboxGroups.LIMIT + 1));
+                transactions.call(session -> session.operators().matches(retryable, newest, InboxGroups.LIMIT + 1));
         List<Match> selected = found.subList(0, Math.min(found.size(), InboxGroups.LIMIT));
         Map<InboxCount, Long> counts = new LinkedHashMap<>();
         selected.forEach(
@@ -70,14 +77,24 @@ record MessageQueries(InboxTransactions transactions) {
                 selected.size() == found.size());
     }
 
+    /** Returns the filter without its final states. It keeps {@code DISCARDED} if it asks for filtered messages. */
+    static InboxFilter retryable(InboxFilter filter) {
+        return withoutFinalStates(filter, filter.reason() == Reason.FILTERED);
+    }
+
     /** Returns the filter without its final states. */
     static InboxFilter unfinished(InboxFilter filter) {
+        return withoutFinalStates(filter, false);
+    }
+
+    private static InboxFilter withoutFinalStates(InboxFilter filter, boolean keepDiscarded) {
         List<MessageState> states = filter.states().stream()
-                .filter(state -> !state.successors().isEmpty())
+                .filter(state -> !state.successors().isEmpty() || (keepDiscarded && state == MessageState.DISCARDED))
                 .toList();
         if (states.isEmpty()) {
-            throw new IllegalArgumentException("The filter names only states that are final (" + filter.states()
-                    + "), allowed: one or more of " + InboxFilter.UNFINISHED.states());
+            throw new IllegalArgumentException(
+                    "The filter names only states that are final (" + filter.states() + "), allowed: one or more of "
+                            + InboxFilter.UNFINISHED.states() + ", and for a retry DISCARDED with the reason FILTERED");
         }
         return filter.withStates(states);
     }

@@ -31,13 +31,15 @@ public interface OperatorMapper {
      * @param after the id at which the previous page ended
      * @param fewPages true if few pages are read: each then costs as much as there are open and waiting rows, but never
      *     reads finished ones
+     * @param onlyRepairable true to leave out the filtered messages that can't be retried
      */
-    List<InboxMessage> page(InboxFilter filter, long after, boolean newest, boolean fewPages, int limit);
+    List<InboxMessage> page(
+            InboxFilter filter, long after, boolean newest, boolean fewPages, boolean onlyRepairable, int limit);
 
     /** Returns those of the given messages that match the filter, in any order. */
     List<InboxMessage> among(InboxFilter filter, Collection<Long> ids);
 
-    /** Counts the matching messages, up to the limit per state. The filter must name only unfinished states. */
+    /** Counts the matching messages, up to the limit per state. Of finished ones, the filter may name only filtered ones. */
     List<InboxCount> count(InboxFilter filter, int limit);
 
     /** A message that matches a filter. */

@@ -44,6 +44,12 @@
         <otherwise>'DISCARDED'</otherwise></choose>
     </sql>
 
+    <!-- Leaves out the discarded rows that no retry can reopen, as FilterVerdict.mayBeRevised does. -->
+    <sql id="repairable">
+        <if test="filter.reason != null and filter.reason.name() == 'FILTERED'">and (i.STATE_ != 'DISCARDED' or (i.CLEARED_ = 0
+            and i.FINISHED_BY_ is null and coalesce(i.LAST_ERROR_, '') not like 'Discarded by a bean of the channel%'))</if>
+    </sql>
+
     <!-- The conditions of a filter, apart from its states. -->
     <sql id="criteria">
         <if test="!filter.anyChannel()">and
@@ -72,7 +78,7 @@
             select <include refid="inboxMessage"/> <include refid="inState"/>
             <if test="newest">and i.ID_ &lt; #{after}</if><if test="!newest">and i.ID_ > #{after}</if>
             <if test="sorted or s.name() == 'OPEN'"><include refid="partialIndex"/></if>
-            <include refid="criteria"/>
+            <include refid="criteria"/> <if test="onlyRepairable == true"><include refid="repairable"/></if>
             order by i.STATE_ <if test="newest">desc</if>, i.ID_ <if test="sorted">+ 0</if> <if test="newest">desc</if> limit #{limit}) p_${n}
         </foreach>
         order by 1 <if test="newest">desc</if> limit #{limit}
@@ -87,7 +93,7 @@
 
     <sql id="matching">
         select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_ from ${prefix}FLW_PUBSUB_INBOX i
-        <include refid="inState"/> <include refid="partialIndex"/> <include refid="criteria"/>
+        <include refid="inState"/> <include refid="partialIndex"/> <include refid="criteria"/> <include refid="repairable"/>
     </sql>
 
     <select id="count" resultType="io.github.flowablepubsub.inbox.InboxCount" flushCache="true">

@@ -98,6 +98,13 @@ class ModelRulesTest extends SharedShop {
     static Stream<Case> guesses() {
         String viaStep = FORK + TWO + flows("start fork left", "fork step right");
         return Stream.of(
+                finds(
+                        "a wildcard in a filter",
+                        "INEFFECTIVE_OPTION:eventFilter.0.in",
+                        "no wildcards",
+                        fixed("paid", ", 'eventFilter': [{'path': 'attribute:objectId', 'in': ['a.txt', '*.csv']}]"),
+                        PAID,
+                        WAITS),
                 mayBeAmbiguous("behind a user task", viaStep + "<userTask id='step'/>"),
                 mayBeAmbiguous(
                         "behind a worker",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.FilterVerdict;
+import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -57,6 +59,32 @@ public interface OperatorRowContract {
             case "park" -> service().park(seen(row), "erika", "spaeter");
             default -> service().deliver(seen(row), "4711", "erika");
         };
+    }
+
+    private long filtered(String id, @Nullable String condition, String more) {
+        long row = foreign("filtering", id, "DISCARDED");
+        bench().inbox
+                .sql("update FLW_PUBSUB_INBOX set REASON_ = 'FILTERED', LAST_ERROR_ = '"
+                        + FilterVerdict.error(condition) + "'" + more + " where ID_ = " + row);
+        return row;
+    }
+
+    @Test
+    default void onlyWhatEventFilterDiscardedIsRetried_whileItHasItsBody() {
+        List<Long> standing = List.of(
+                filtered("cleared", "/a has no value", ", CLEARED_ = 1"),
+                filtered("operator", "/a has no value", ", FINISHED_BY_ = 'erika'"),
+                filtered("bean", null, ""));
+        long row = filtered("condition", "/a has no value", "");
+        InboxFilter filter = InboxFilter.FILTERED.withChannel("filtering");
+
+        assertThat(standing).allMatch(id -> act("retry", id) instanceof RepairResult.Refused);
+        assertThat(List.of("discard", "park", "deliver"))
+                .allMatch(what -> act(what, row) instanceof RepairResult.Refused);
+        assertThat(service().find(filter, 0, 10).messages()).hasSize(4);
+        assertThat(service().select(filter, false).ids()).containsExactly(row);
+        assertThat(service().retryAll(filter, 0, 1, "erika").done()).isOne();
+        assertThat(seen(row).state()).isEqualTo(MessageState.OPEN);
     }
 
     /** What each state allows: the state after it, or a part of the refusal. */

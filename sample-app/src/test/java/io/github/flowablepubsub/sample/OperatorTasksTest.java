@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.flowable.engine.RepositoryService;
@@ -474,6 +475,49 @@ class OperatorTasksTest extends ConsoleFixture {
                 .contains("may be meant as a variable");
         assertThat(health()).contains("MISSING_CORRELATION").doesNotContain("gift.bpmn20.xml");
         isAccessible("model-findings");
+    }
+
+    @Test
+    @Order(13)
+    void filteredMessagesAreRetried_singlyAndInBulk() throws IOException {
+        server.createSubscription("web-sub", server.createTopic("web"));
+        deployWebChannel("\"/salesChannel\"");
+        List<Long> rows = new ArrayList<>();
+        for (String order : List.of("WEB-1", "WEB-2", "WEB-3")) {
+            startOrder("order", order);
+            rows.add(publish(
+                    "web", "{\"orderId\": \"%s\", \"sales_channel\": 1}".formatted(order), MessageState.DISCARDED));
+        }
+        deployWebChannel("[\"/salesChannel\", \"/sales_channel\"]");
+
+        open("#/" + rows.get(0));
+        sees("Its body is kept until.*/sales_channel exists");
+        isAccessible("filtered-message");
+        press("Retry");
+        confirm("renamed");
+        sees("It was delivered");
+
+        open("#/messages?state=DISCARDED&channel=web");
+        browser.click(By.linkText("Choose filtered messages to retry"));
+        sees("Retry all 2");
+        isAccessible("filtered-messages");
+        press("Retry all 2");
+        confirm("renamed");
+        sees("2 messages were retried");
+        soon().until(() ->
+                rows.stream().allMatch(row -> inbox.get(row).orElseThrow().state() == MessageState.DONE));
+    }
+
+    private void deployWebChannel(String paths) {
+        String file =
+                """
+                {"key": "web", "channelType": "inbound", "type": "pubsub", "subscription": "web-sub",
+                 "channelEventKeyDetection": {"fixedValue": "paymentReceived"}, "eventFilter": [{"path": %s}]}
+                """;
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("web.channel", file.formatted(paths))
+                .deploy();
     }
 
     @Test

@@ -21,7 +21,7 @@ export async function changeMatching(action, filter) {
     /** @type {InboxSelection} */
     const selection = await get("/messages/selection" + query({ ...filter, newest: action === "discard" }));
     if (selection.ids.length === 0) {
-      report("Nothing was done: no unfinished message matches any more.");
+      report("Nothing was done: no message that can be changed matches any more.");
     } else {
       await confirmAndRun(action, filter, selection, describe(selection.ids.length, filter));
     }

@@ -1,7 +1,7 @@
 /** The view in which messages are filtered, selected and changed. */
 import { get, query, session } from "./api.js";
 import { changeMatching, changeSelected } from "./bulk.js";
-import { AGE, RECENCY, pick, showFilter, showPages } from "./filter.js";
+import { address, AGE, RECENCY, pick, showFilter, showPages } from "./filter.js";
 import { keyText } from "./keys.js";
 import { badge, count, el, exceptionName, fill, reasonLabel, sentence, table, timeAndAge, word } from "./page.js";
 
@@ -17,23 +17,36 @@ const COLUMNS = ["Key", "State", "Error", "Event", "Channel", "Received"];
  * @param {Filter} parameters
  */
 export function messagesView(view, parameters) {
-  const filter = pick(parameters, CRITERIA);
+  const filtered = parameters.reason === "FILTERED";
+  const filter = pick(filtered ? { state: "DISCARDED", ...parameters } : parameters, CRITERIA);
   // A key's messages are listed in every state.
   const state = filter.state ?? (filter.correlationKey && STATES.join());
   const states = state?.split(",") ?? UNFINISHED;
   const page = get(query({ ...filter, state, after: parameters.after, newest: true, limit: PAGE }));
-  // The counts ignore event and reason, so that they also supply the choices for those.
-  const counts = states.some((each) => UNFINISHED.includes(each)) ? get("/messages/counts" + query({ ...filter, event: undefined, reason: undefined })) : { counts: [] };
+  const counts = loadCounts(filter, states);
   return fill(view, Promise.all([page, counts, get("/channels")]), ([{ messages, next }, counted, { channels }]) => {
     const { total, capped } = countMatching(counted, filter);
     const onlyUnfinished = states.every((each) => UNFINISHED.includes(each));
     return [
       el("h2", {}, onlyUnfinished ? (capped ? "At least " : "") + count(total, "message") : "Messages"),
       showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels), { channelTenant: "Channel tenant", correlationKey: "Key", withoutKey: "Without a key" }),
+      !filtered && session.mayWrite && messages.some((each) => each.retryableFiltered) &&
+        el("p", {}, el("a", { href: address(PATH, { ...filter, state: "DISCARDED", reason: "FILTERED" }) }, "Choose filtered messages to retry")),
       messages.length === 0 ? el("p", {}, "No message matches.") : showMessages(messages, filter, total),
       showPages(PATH, filter, { after: parameters.after, next }, ["Newest", "Older"]),
     ];
   });
+}
+
+/**
+ * Counts the messages that can be changed. The counts ignore event and reason, so that they also supply the choices for
+ * those. Only filtered messages must be asked for by their reason.
+ * @param {Filter} filter
+ * @param {string[]} states
+ */
+function loadCounts(filter, states) {
+  const reason = filter.reason === "FILTERED" && states.includes("DISCARDED") ? filter.reason : undefined;
+  return reason || states.some((each) => UNFINISHED.includes(each)) ? get("/messages/counts" + query({ ...filter, event: undefined, reason })) : { counts: [] };
 }
 
 /**
@@ -91,10 +104,11 @@ export function showError({ cause, exception }) {
 /**
  * @param {Message[]} messages
  * @param {Filter} filter
- * @param {number} total the unfinished messages of all pages
+ * @param {number} total the changeable messages of all pages
  */
 function showMessages(messages, filter, total) {
-  const changeable = session.mayWrite ? messages.filter(({ state }) => UNFINISHED.includes(state)) : [];
+  const filtered = filter.reason === "FILTERED";
+  const changeable = session.mayWrite ? messages.filter((each) => (filtered ? each.retryableFiltered : UNFINISHED.includes(each.state))) : [];
   const boxes = new Map(changeable.map((message) => [message, checkbox(`Select ${keyText(message.correlationKey ?? "row " + message.id)}`, () => select(message))]));
   const selected = () => changeable.filter((message) => boxes.get(message)?.checked);
   const all = checkbox("Select this page", () => {
@@ -123,7 +137,7 @@ function showMessages(messages, filter, total) {
 
   update();
   return [
-    changeable.length > 0 && el("div", { class: "actions selection" }, el("label", {}, all, "Select this page"), retry, discard),
+    changeable.length > 0 && el("div", { class: "actions selection" }, el("label", {}, all, "Select this page"), retry, !filtered && discard),
     table("Messages", COLUMNS, messages.map((message) => showRow(message, boxes.get(message)))),
   ];
 }

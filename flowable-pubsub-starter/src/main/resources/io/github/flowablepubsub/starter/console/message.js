@@ -52,7 +52,7 @@ function showMessage(message, order) {
   const { cause, nextStep, blockedBy, enteredInstead } = message.diagnosis;
   const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
   // For other reasons the error repeats what the page shows.
-  const errorIsCause = unfinished && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
+  const errorIsCause = (unfinished || message.reason === "FILTERED") && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
   return [
     el("h2", {}, keyText(message.correlationKey ?? "Message without a key")),
     el("p", {}, badge(message.state, message.reason), el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `${message.entered ? "entered" : "received"} ${ago(message.receivedAt)}`))),
@@ -63,6 +63,7 @@ function showMessage(message, order) {
       el("p", {}, sentence(nextStep), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]),
       enteredInstead !== undefined && el("p", {}, el("a", { href: "#/" + enteredInstead }, "Open the entered message")),
       unfinished && session.mayWrite && showButtons(message),
+      message.retryableFiltered && session.mayWrite && el("p", { class: "actions" }, el("button", { click: () => act("retry", message) }, "Retry")),
       message.lastError && showError(message.lastError, errorIsCause),
     ),
     showCandidates(message),
