@@ -21,6 +21,7 @@ import io.github.flowablepubsub.support.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -131,8 +132,8 @@ public final class DeadLetterJobs {
     }
 
     /**
-     * Inserts the job of a parked message. It has no scope, category, definition or execution, because the message
-     * belongs to none.
+     * Inserts the job of a parked message. It names no instance, whose deletion would remove it, and no process
+     * definition, whose deletion would then fail on a foreign key.
      */
     private void insert(InboxSession session, InboxMessage message) {
         InboxContent content = Objects.requireNonNull(session.operators().content(message.id()));
@@ -150,6 +151,8 @@ public final class DeadLetterJobs {
         job.setJobHandlerConfiguration(String.valueOf(message.id()));
         job.setExclusive(false);
         job.setRetries(0);
+        // The Admin UI shows no other date. The async executor ignores it, so a moved job runs at once.
+        job.setDuedate(Date.from(message.now().toInstant()));
         job.setElementId(Texts.inBasicPlane(message.channelKey()));
         job.setElementName(message.eventKey() == null ? null : Texts.inBasicPlane(message.eventKey()));
         job.setTenantId(Texts.inBasicPlane(message.tenantId()));

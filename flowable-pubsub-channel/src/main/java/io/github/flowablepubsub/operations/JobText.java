@@ -3,9 +3,11 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.support.Setting;
 import io.github.flowablepubsub.support.Texts;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,12 +22,25 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
     /** The most characters of a body that a job's report shows. */
     static final int MAX_BODY = 100_000;
 
+    private static final Pattern PARAMETER_NAME = Pattern.compile("(^|,)[^,=]+=");
     private static final Pattern LINE = Pattern.compile("(.{1,92})(?:\\s+|$)");
 
-    /** Returns the job's one-line exception message, which starts with the reason code. */
+    /** Returns the job's one-line exception message, of which the Admin UI's list shows about 20 characters. */
     String message() {
         String reason = row.reason() == null ? "PARKED" : row.reason();
-        return Texts.inBasicPlane(Texts.printable(reason) + ": " + error().replaceAll("\\s+", " "));
+        return Texts.inBasicPlane(Texts.printable(subject() + " " + reason) + ": " + error().replaceAll("\\s+", " "));
+    }
+
+    /** Returns the correlation values, or the channel if there are none. Parameter names would fill the visible part. */
+    private String subject() {
+        String stored = row.correlationKey();
+        if (stored == null) {
+            return row.channelKey();
+        }
+        String key = Keys.readable(stored);
+        Matcher names = PARAMETER_NAME.matcher(key);
+        boolean severalParameters = names.lookingAt() && names.find();
+        return severalParameters ? names.replaceAll("$1") : key;
     }
 
     /** Returns the report that the job shows as its stack trace, with everything that is known about the message. */

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Parked messages as dead-letter jobs, on two nodes and a database where everything is different; one subclass each. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -92,7 +94,10 @@ abstract class DeadLetterJobsContract {
                         "sofort", ByteString.copyFromUtf8(Models.completion("Ä-1", 4711)), Map.of("herkunft", "Lager"));
         InboxTable.Row row = lab().inbox.messageInState(message, "PARKED");
         Job job = jobs().deadLetter(row.id());
-        assertThat(job.getExceptionMessage()).startsWith("NO_MATCH: No subscription for event auftragAbgeschlossen");
+        assertThat(job.getExceptionMessage())
+                .startsWith("Ä-1 NO_MATCH: No subscription for event auftragAbgeschlossen");
+        assertThat(job.getDuedate()).isCloseTo(job.getCreateTime(), 60_000);
+        assertThat(job.getProcessInstanceId()).isNull();
         assertThat(job.getElementId()).isEqualTo("sofort");
         assertThat(job.getElementName()).isEqualTo("auftragAbgeschlossen");
         assertThat(job.getJobHandlerConfiguration()).isEqualTo(String.valueOf(row.id()));
@@ -125,7 +130,24 @@ abstract class DeadLetterJobsContract {
         jobs().management().moveDeadLetterJobToExecutableJob(first, 3);
         Lab.eventually("another job", () -> !first.equals(Objects.requireNonNullElse(jobs().idOf(row.id()), first)));
         assertThat(state(row.id())).isEqualTo("PARKED");
-        assertThat(jobs().awaitDeadLetter(row.id()).getExceptionMessage()).startsWith("NO_MATCH");
+        assertThat(jobs().awaitDeadLetter(row.id()).getExceptionMessage()).startsWith("vergeblich NO_MATCH");
+    }
+
+    /** Jobs of earlier releases have no due date, and the database's clock may be ahead of the engine's. */
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"undated, null", "ahead, '2037-01-01 00:00:00'"})
+    void aMovedJobRunsWhateverItsDueDate(String order, String dueDate) {
+        InboxTable.Row row = parked("sofort", order);
+        sql("update ACT_RU_DEADLETTER_JOB set DUEDATE_ = " + dueDate + " where HANDLER_CFG_ = '" + row.id() + "'");
+        String instance = lab().startOrder("auftrag-ausfuehrung", order);
+
+        jobs().management()
+                .moveDeadLetterJobToExecutableJob(jobs().deadLetter(row.id()).getId(), 3);
+
+        lab().inbox.messageInState(row.messageId(), "DONE");
+        assertThat(lab().tasks(instance)).isEqualTo(1);
     }
 
     private void withoutExecutors(Runnable work) {
@@ -239,7 +261,7 @@ abstract class DeadLetterJobsContract {
         assertThat(lab().database.strings("select HANDLER_CFG_ from ACT_RU_DEADLETTER_JOB where " + jobsOfThem))
                 .containsExactlyInAnyOrderElementsOf(rows);
         assertThat(jobs().deadLetter(Long.parseLong(rows.get(0))).getExceptionMessage())
-                .isEqualTo("PARKED: no error is known");
+                .isEqualTo("sofort PARKED: no error is known");
         assertThat(lab().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DISCARDED' where ORDER_KEY_ = 'viele'"))
                 .isEqualTo(MANY);
         Lab.eventually("none has one", () -> lab().database.count("ACT_RU_DEADLETTER_JOB", jobsOfThem) == 0);
@@ -307,6 +329,6 @@ abstract class DeadLetterJobsContract {
         String other =
                 lab().publish("geschaeft", ByteString.copyFromUtf8(Models.completion("g", 2)), Map.of("ereignis", "7"));
         Job job = jobs().deadLetter(lab().inbox.messageInState(other, "PARKED").id());
-        assertThat(job.getExceptionMessage()).startsWith("DUPLICATE_CONFLICT: ");
+        assertThat(job.getExceptionMessage()).startsWith("g DUPLICATE_CONFLICT: ");
     }
 }

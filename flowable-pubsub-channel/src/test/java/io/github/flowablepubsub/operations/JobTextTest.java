@@ -10,6 +10,8 @@ import java.time.OffsetDateTime;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JobTextTest {
 
@@ -24,11 +26,12 @@ class JobTextTest {
             @Nullable String payload,
             byte @Nullable [] bytes,
             boolean showPayload) {
-        return ofMessage("m1", reason, error, new InboxContent(payload, bytes, "{}"), showPayload);
+        return ofMessage("m1", "A-1", reason, error, new InboxContent(payload, bytes, "{}"), showPayload);
     }
 
     private static JobText ofMessage(
             String messageId,
+            @Nullable String key,
             @Nullable String reason,
             @Nullable String error,
             InboxContent content,
@@ -40,7 +43,7 @@ class JobTextTest {
                 "t",
                 messageId,
                 "e",
-                "A-1",
+                key,
                 "A-1",
                 null,
                 MessageState.PARKED,
@@ -62,11 +65,21 @@ class JobTextTest {
         return new JobText(message, content, showPayload, "https://a/console");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"|c", "orderId=4711,request=2|4711,2", "NDcxMQ==|NDcxMQ==", "a,b=c|a,b=c"})
+    void theMessageLeadsWithTheCorrelationValuesOrTheChannel(@Nullable String key, String shown) {
+        assertThat(ofMessage("m1", key, "NO_MATCH", "x", new InboxContent("x", null, "{}"), false)
+                        .message())
+                .isEqualTo(shown + " NO_MATCH: x");
+    }
+
     @Test
-    void theMessageLeadsWithTheReason() {
+    void theReasonFollowsTheKey() {
         assertThat(text("AMBIGUOUS", "two\n tokens", null, null, false).message())
-                .isEqualTo("AMBIGUOUS: two tokens");
-        assertThat(text(null, null, null, null, false).message()).isEqualTo("PARKED: no error is known");
+                .isEqualTo("A-1 AMBIGUOUS: two tokens");
+        assertThat(text(null, null, null, null, false).message()).isEqualTo("A-1 PARKED: no error is known");
     }
 
     @Test
@@ -120,10 +133,10 @@ class JobTextTest {
     @Test
     void foreignValuesForgeNoLinesAndFitIntoEveryTable() {
         JobText forged = ofMessage(
-                "m\n  Reason           DONE", "🚀", "a\n\nPayload\nb", new InboxContent("x", null, "{}"), true);
+                "m\n  Reason           DONE", "A-1", "🚀", "a\n\nPayload\nb", new InboxContent("x", null, "{}"), true);
         assertThat(forged.record().lines())
                 .doesNotContain("  Reason           DONE")
                 .containsOnlyOnce("Payload");
-        assertThat(forged.message()).isEqualTo("\uFFFD: a Payload b");
+        assertThat(forged.message()).isEqualTo("A-1 \uFFFD: a Payload b");
     }
 }

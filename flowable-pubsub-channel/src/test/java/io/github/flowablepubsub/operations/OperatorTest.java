@@ -147,7 +147,7 @@ class OperatorTest {
         long parked = inState("puffer", "job3", "WAITING").id();
         assertThat(act("park", parked)).isInstanceOf(Done.class);
         assertThat(jobs.deadLetter(parked).getExceptionMessage())
-                .startsWith("PARKED_BY_OPERATOR: Parked by hand: spaeter");
+                .startsWith("job3 PARKED_BY_OPERATOR: Parked by hand: spaeter");
         assertThat(lab.database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + parked))
                 .isZero();
         lab.startOrder("auftrag-ausfuehrung", "job3");
