@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.lab;
 
+import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
 import org.flowable.cmmn.api.CmmnManagementService;
 import org.flowable.cmmn.api.CmmnRuntimeService;
@@ -29,11 +31,15 @@ public final class CaseLab implements AutoCloseable {
 
     /** Creates a node that does sweep, and checks its instances as often. */
     public CaseLab(Map<Object, Object> beans, Duration sweepInterval) {
+        this(beans, settings -> settings.setSweepInterval(sweepInterval));
+    }
+
+    public CaseLab(Map<Object, Object> beans, UnaryOperator<PubSubSettings> settings) {
         cmmn.setDisableEventRegistry(true); // it uses the process engine's, as under Spring Boot
         cmmn.setDisableIdmEngine(true);
         cmmn.setIdGenerator(new StrongUuidGenerator());
         cmmn.setBeans(new HashMap<>(beans));
-        node = Node.start(database, Node.settings(server.endpoint()).setSweepInterval(sweepInterval), configuration -> {
+        node = Node.start(database, settings.apply(Node.settings(server.endpoint())), configuration -> {
             configuration.setDataSource(pool);
             configuration.setIdGenerator(new StrongUuidGenerator()); // as under Spring Boot
             configuration.addConfigurator(new CmmnEngineConfigurator().setCmmnEngineConfiguration(cmmn));

@@ -7,6 +7,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.out;
 import static io.github.flowablepubsub.modelcheck.Snippets.outbound;
 import static io.github.flowablepubsub.modelcheck.Snippets.receives;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.lab.CaseLab;
 import java.util.List;
@@ -39,6 +40,10 @@ class CaseRulesTest {
     }
 
     private static List<String> found(String key, String start, String plan) {
+        return found(lab, key, start, plan);
+    }
+
+    private static List<String> found(CaseLab lab, String key, String start, String plan) {
         lab.deployCase(
                 """
                 <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" xmlns:flowable="http://flowable.org/cmmn" targetNamespace="shop">
@@ -136,6 +141,23 @@ class CaseRulesTest {
 
         assertThat(found(receives("paid", ""), work)).containsExactly("OBSOLETE_START:complaint");
         assertThat(found("complaint", "", work)).isEmpty();
+    }
+
+    @Test
+    void theModeFailRefusesARenamedCaseUntilTheOldIdIsRetired() {
+        String work = item("work") + "<humanTask id='work'/>";
+        try (CaseLab strict = new CaseLab(Map.of(), settings -> settings.setModelCheckMode(ModelCheckMode.FAIL))) {
+            strict.node.deployEvents(Map.of("paid.event", event("paid"), "in.channel", fixed("paid", "")));
+            found(strict, "complaint", receives("paid", ""), work);
+
+            assertThatThrownBy(() -> found(strict, "claim", receives("paid", ""), work))
+                    .hasMessageContainingAll("OBSOLETE_START", "rolled back");
+            assertThat(strict.database.strings("select KEY_ from ACT_CMMN_CASEDEF"))
+                    .containsExactly("complaint");
+
+            found(strict, "complaint", "", work);
+            assertThat(found(strict, "claim", receives("paid", ""), work)).isEmpty();
+        }
     }
 
     @Test
