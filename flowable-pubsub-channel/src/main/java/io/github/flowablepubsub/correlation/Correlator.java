@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.api.EventRegistryEventConsumer;
@@ -96,6 +97,15 @@ public class Correlator {
     }
 
     /**
+     * Locks the instance of a wait as a delivery would. Entities that were loaded before must be loaded again.
+     *
+     * @throws InstanceBusyException if a delivery runs in it
+     */
+    public void lockInstanceOf(EventSubscription wait, InstanceLocks locks) {
+        locks.cover(List.of(wait));
+    }
+
+    /**
      * Finds the message's receivers, locks their instances, and triggers them.
      *
      * @param isNext checks that the message is next in its lane. It is called after the search for receivers, so that
@@ -123,7 +133,11 @@ public class Correlator {
                 found = underLocks(
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
-            if (found.rejection() != null) {
+            EnteredFor wait = EnteredFor.namedBy(message.messageId());
+            if (wait != null && found.lacks(wait)) {
+                return Outcome.undelivered(
+                        Reason.SUBSCRIPTION_GONE, "It was entered for one wait, and answers no other");
+            } else if (found.rejection() != null) {
                 return found.rejection();
             }
             lateReplies.check(pending, found.receivers());
@@ -187,6 +201,13 @@ public class Correlator {
 
         List<EventSubscription> receivers() {
             return deliveries.stream().map(Delivery::to).toList();
+        }
+
+        /** Returns whether the search has shown that this wait is not among the receivers. */
+        boolean lacks(EnteredFor wait) {
+            return rejection == null
+                    ? receivers().stream().noneMatch(wait::is)
+                    : rejection.reason() == Reason.NO_MATCH && !rejection.receiverPending();
         }
     }
 
@@ -471,6 +492,18 @@ public class Correlator {
         return find(channel, reading, null, null).rejection();
     }
 
+    /** Returns whether a message matches this wait now. Changes nothing. */
+    public boolean reaches(RegisteredChannel channel, ReadResult.Events reading, EnteredFor wait) {
+        return matches(channel, reading).anyMatch(wait::is);
+    }
+
+    private Stream<EventSubscription> matches(RegisteredChannel channel, ReadResult.Events reading) {
+        return reading.events().stream()
+                .map(event -> route(event, channel.config()))
+                .filter(route -> route.obstacle() == null)
+                .flatMap(route -> route.find().stream());
+    }
+
     /** All subscriptions that match an event now, start events included. Changes nothing. */
     public List<Subscription> matching(RegisteredChannel channel, EventInstance event, int limit) {
         Route route = route(event, channel.config());
@@ -486,10 +519,7 @@ public class Correlator {
      */
     public boolean hadReceiverAt(ParsedMessage message, OffsetDateTime time) {
         return message.result() instanceof ReadResult.Events read
-                && read.events().stream()
-                        .map(event -> route(event, message.channel().config()))
-                        .filter(route -> route.obstacle() == null)
-                        .flatMap(route -> route.find().stream())
+                && matches(message.channel(), read)
                         .anyMatch(found -> !found.getCreated().toInstant().isAfter(time.toInstant())
                                 && !uniqueStarts.isUnique(found));
     }

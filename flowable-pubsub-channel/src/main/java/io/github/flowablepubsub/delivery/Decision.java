@@ -74,7 +74,7 @@ public final class Decision {
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
-            case AMBIGUOUS, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
+            case AMBIGUOUS, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
             case PROCESS_FAILED ->
                 outcome.permanent()
                         ? park(reason, "Not retried, because the failure is permanent: " + outcome.detail())

@@ -28,6 +28,7 @@ import io.github.flowablepubsub.operations.MessageEntry;
 import io.github.flowablepubsub.operations.MessageRepair;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
+import io.github.flowablepubsub.operations.TokenRepair;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.relay.Relay;
@@ -165,6 +166,7 @@ final class Components {
                 settings.ignoredFindings,
                 InstantSource.system());
         MessageEditor editor = new MessageEditor(channels, reader, delivery.correlator(), store);
+        EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels);
         inbox = new PubSubInboxService(
                 transactions,
                 channels,
@@ -178,8 +180,9 @@ final class Components {
                         relay::offerRepaired),
                 editor,
                 new MessageEntry(transactions, editor, definitions, events, relay::offerRepaired),
+                new TokenRepair(transactions, delivery.correlator(), instances, delivery.failures()),
                 paused,
-                new EngineInstanceQueries(transactions, channels),
+                instances,
                 modelCheck);
         monitor = new InstanceMonitor(transactions, channels, events);
         table = new TableState(transactions, inbox::inboundChannels, TableState.PERIOD, scheduler);

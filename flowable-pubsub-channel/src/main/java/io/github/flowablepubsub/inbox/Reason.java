@@ -27,7 +27,7 @@ public enum Reason {
     AMBIGUOUS(
             Wording.OURS,
             "Several tokens or instances wait for this message.",
-            "Remove all but one, or choose the receiver."),
+            "Choose the receiver, and remove the others if they are surplus."),
     /** The body, the event key or a field can't be read. */
     UNREADABLE(
             Wording.MAY_QUOTE,
@@ -39,7 +39,7 @@ public enum Reason {
     NO_CORRELATION_VALUE(
             Wording.OURS,
             "The message has no correlation value.",
-            "Edit it, or have the publisher send a corrected message."),
+            "Edit it to add the key. If the key has moved, add its new path to the channel, and retry."),
     /** An earlier message has the same deduplication key, but another event, header field or body. */
     DUPLICATE_CONFLICT(
             Wording.OURS,
@@ -72,15 +72,13 @@ public enum Reason {
     /** An operator parked the message. */
     PARKED_BY_OPERATOR(Wording.OURS, "An operator parked the message.", "The audit trail has the reason."),
     /**
-     * The receiver moved on during the delivery; only in rows that earlier releases wrote.
-     *
-     * @deprecated no delivery ends with this reason; a message whose receiver has moved on waits as {@link #NO_MATCH}
+     * An operator entered the message for a wait that ended before its delivery. In rows of early releases, the receiver
+     * moved on during the delivery.
      */
-    @Deprecated
     SUBSCRIPTION_GONE(
             Wording.MAY_QUOTE,
-            "Its receiver moved on during the delivery.",
-            "Check whether the instance still needs it.");
+            "The wait that this message was meant for has ended.",
+            "Discard it if another message has answered that wait.");
 
     /** Whether the error text of a row with a given reason can quote the body. */
     private enum Wording {

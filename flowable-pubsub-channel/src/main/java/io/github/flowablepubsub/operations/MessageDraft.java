@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The message that an instance waits for, as an operator may {@linkplain PubSubInboxService#enter enter} it.
  *
- * @param id the id to enter it with. It stays the same until an entered message for this wait is finished, so that two
- *     operators can't both enter it
+ * @param id the id to enter it with, which names the wait. It stays the same until an entered message for this wait is
+ *     finished, so that two operators can't both enter it
  * @param channel the channel for which the body is made
  * @param channels all channels that may bring the message
  * @param event the event key
@@ -35,6 +35,13 @@ public record MessageDraft(
      * @param type its type in the event definition
      * @param key whether it is a correlation parameter
      * @param value its value as text; null if the message leaves it out
+     * @param required whether the wait's key or {@code mapping.required} needs it
      */
-    public record Field(String name, String type, boolean key, @Nullable String value) {}
+    public record Field(String name, String type, boolean key, @Nullable String value, boolean required) {
+
+        /** Creates a field that is required if it is a correlation parameter. */
+        public Field(String name, String type, boolean key, @Nullable String value) {
+            this(name, type, key, value, key);
+        }
+    }
 }

@@ -66,7 +66,8 @@ record MessageDrafts(EventDefinitions definitions) {
         for (EventPayload field : enterable(config, model, values)) {
             String value = Strings.emptyToNull(values.getOrDefault(field.getName(), keyValue(config, awaited, field)));
             String type = Objects.requireNonNullElse(field.getType(), "string");
-            fields.add(new MessageDraft.Field(field.getName(), type, field.isCorrelationParameter(), value));
+            boolean required = mapping.required().contains(field.getName()) || keyValue(config, awaited, field) != null;
+            fields.add(new MessageDraft.Field(field.getName(), type, field.isCorrelationParameter(), value, required));
             if (value != null) {
                 message.field(mapping, field, value);
             }

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.EnteredFor;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -18,14 +19,17 @@ import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,9 @@ public final class MessageEditor {
 
     private static final int MAX_RECEIVERS = 10;
     private static final int MAX_FIELD = 1000;
+    private static final int MAX_OF_KEY = 1000;
+
+    private static final Pattern FIX_THE_PUBLISHER = Pattern.compile("([Ff]ix the) publisher");
 
     /** Stands in for the id of a message that was never published. */
     private static final String PREVIEW_ID = "preview";
@@ -75,7 +82,7 @@ public final class MessageEditor {
         return checked instanceof Accepted read
                         && preview.problem() == null
                         && !read.warnings().isEmpty()
-                ? preview.withWarning(String.join(". ", read.warnings()))
+                ? preview.withWarning(forAuthor(String.join(". ", read.warnings())))
                 : preview;
     }
 
@@ -99,7 +106,7 @@ public final class MessageEditor {
         Outcome.Undelivered rejection = correlator.rejection(read.channel(), read.reading());
         return rejection == null || rejection.awaited() != null
                 ? null
-                : "The message would be parked as " + rejection.reason() + ". " + rejection.detail();
+                : "The message would be parked as " + rejection.reason() + ". " + forAuthor(rejection.detail());
     }
 
     private EditPreview.Event preview(RegisteredChannel channel, EventInstance event) {
@@ -156,6 +163,11 @@ public final class MessageEditor {
             throw refusal.apply(
                     "No instance waits for this message. Check its key; the real one may also have come meanwhile");
         }
+        EnteredFor wait = EnteredFor.namedBy(messageId);
+        String obstacle = wait == null ? null : whyNotFor(session, wait, entered);
+        if (obstacle != null) {
+            throw refusal.apply(obstacle);
+        }
         MessageStore.Deduplicated stored =
                 store.store(session, channel.id(), List.of(entered.message()), KeyReader.keyPolicy(channel));
         if (stored.fresh().isEmpty()) {
@@ -164,6 +176,45 @@ public final class MessageEditor {
         } else if (!stored.fresh().get(0).messageId().equals(messageId)) {
             throw refusal.apply("Another message was entered with this id at the same time");
         }
+    }
+
+    /** Returns why a message can't answer the wait that it was drafted for; null if it can. */
+    private @Nullable String whyNotFor(InboxSession session, EnteredFor wait, Accepted entered) {
+        // The rows are read first. A message that is delivered meanwhile is then either among them, or has ended the
+        // wait.
+        InboxMessage arrived = undeliveredLike(session, entered.message());
+        if (!correlator.reaches(entered.channel(), entered.reading(), wait)) {
+            return "The wait that this message was drafted for has ended, or has another key."
+                    + " The real message may have come meanwhile: look at the order again";
+        }
+        return arrived == null
+                ? null
+                : "A message with this event and key has already arrived, and is " + Explanation.word(arrived.state())
+                        + " (row " + arrived.id() + "). Have that one delivered, or discard it first";
+    }
+
+    private static @Nullable InboxMessage undeliveredLike(InboxSession session, NewMessage entered) {
+        String key = entered.correlationKey();
+        if (key == null) {
+            return null;
+        }
+        return session
+                .instances()
+                .messagesBy(InstanceMapper.InboxColumn.CORRELATION_KEY_, List.of(key), MAX_OF_KEY)
+                .stream()
+                .filter(row ->
+                        !row.state().successors().isEmpty() && Objects.equals(row.eventKey(), entered.eventKey()))
+                // A message without a tenant reaches all tenants.
+                .filter(row -> row.tenantId().isEmpty()
+                        || entered.tenantId().isEmpty()
+                        || row.tenantId().equals(entered.tenantId()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Rewords a reader's advice for someone who has written the message by hand. */
+    private static String forAuthor(String advice) {
+        return FIX_THE_PUBLISHER.matcher(advice).replaceAll("$1 message");
     }
 
     private Checked check(InboxMessage row, InboxContent content) {
@@ -205,8 +256,8 @@ public final class MessageEditor {
             return new Accepted(channel, events, read.row(channel.id(), message, content, null, null), warnings);
         } else if (read.reading() instanceof ReadResult.Unreadable unreadable) {
             return new Refused("The " + noun + " can't be read. "
-                    + ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
-                            .summary());
+                    + forAuthor(ErrorText.parse(Reason.UNREADABLE.name(), unreadable.error())
+                            .summary()));
         } else if (read.reading() instanceof ReadResult.UnknownEvent unknown) {
             return new Refused("No event definition has the key " + Texts.printable(unknown.eventKey()));
         }

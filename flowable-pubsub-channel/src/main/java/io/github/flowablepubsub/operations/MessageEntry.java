@@ -2,13 +2,13 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.EnteredFor;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -21,7 +21,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.Texts;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +42,6 @@ public final class MessageEntry {
     /** Matches an id that leaves room for the prefix and a lane's mark in an indexed key. */
     private static final Pattern ID = Pattern.compile("[a-z0-9-]{1,64}");
 
-    private static final int HASH_LENGTH = 12;
     private static final int MAX_TRIES = 3;
     private static final int MAX_AUDIT_ENTRIES = 200;
     private static final long NO_ROW = 0;
@@ -69,18 +67,17 @@ public final class MessageEntry {
 
     /** Drafts a wait's message, with the first of the wait's ids that no finished message has. */
     MessageDraft draft(Awaited awaited, @Nullable ChannelId channel, Map<String, String> values) {
-        String wait = Keys.sha256(awaited.waiting().subscription().getBytes(StandardCharsets.UTF_8))
-                .substring(0, HASH_LENGTH);
+        EnteredFor wait = EnteredFor.subscription(awaited.waiting().subscription());
         List<ChannelId> channels =
                 awaited.channels().stream().map(RegisteredChannel::id).toList();
         String id = transactions.call(session -> {
             int number = 1;
-            while (find(session, channels, wait + "-" + number)
+            while (find(session, channels, wait.draftId(number))
                     .filter(row -> row.state().successors().isEmpty())
                     .isPresent()) {
                 number++;
             }
-            return wait + "-" + number;
+            return wait.draftId(number);
         });
         return drafts.draft(id, awaited, channel, values);
     }

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
@@ -188,14 +189,34 @@ public final class MessageRepair {
         });
     }
 
-    /** Delivers a parked message to one receiver only, given by its execution or instance id. */
-    RepairResult deliver(Seen seen, String receiver, String actor, @Nullable String why) {
-        OperatorAction action = new OperatorAction(OperatorAction.Kind.DELIVER, actor, why);
+    /**
+     * Delivers a parked message to one receiver only, given by its execution or instance id.
+     *
+     * @param removal removes the other tokens of the receiver's double token; null to leave them waiting
+     */
+    RepairResult deliver(
+            Seen seen, String receiver, OperatorAction action, TokenRepair tokens, @Nullable OperatorAction removal) {
+
         String by = action.actor();
         String to = OperatorAction.required("receiver", receiver);
         long start = System.nanoTime();
-        Operation delivered = (session, row, locks) -> RowChange.delivered(deliver(session, row, to, locks));
-        return change(seen, LOCK_TIMEOUT, action, MessageState.DONE, delivered, row -> {
+        Work delivered = (session, row, locks) -> {
+            Supplier<Triggered> delivery = prepareDelivery(session, row, to, locks);
+            List<DoubleToken> twins = tokens.twinsOf(session, to, locks);
+            if (removal != null) {
+                // Before the delivery, so that the receiver finds them gone at a join or at its end.
+                tokens.removeAll(session, twins, removal, problem -> refused(row, problem));
+            }
+            Triggered triggered = delivery.get();
+            write(session, row, RowChange.delivered(triggered), by);
+            action.audit(
+                    session,
+                    ActionMapper.Subject.of(row, triggered.firstInstance()),
+                    formerState(row) + (removal == null ? EarlierDeliveries.note(twins) : ""));
+            return new Changed(row, MessageState.DONE, row.lane());
+        };
+        return change(seen, LOCK_TIMEOUT, true, delivered, changed -> {
+            InboxMessage row = changed.before();
             logged(row, "delivered to " + to + ", which " + by + " has chosen");
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             Duration delay = Duration.between(row.publishedAt(), row.now()).plus(took);
@@ -205,7 +226,9 @@ public final class MessageRepair {
         });
     }
 
-    private Triggered deliver(InboxSession session, InboxMessage row, String receiver, InstanceLocks locks) {
+    /** Refuses a message that can't be delivered by hand, and otherwise returns its delivery. */
+    private Supplier<Triggered> prepareDelivery(
+            InboxSession session, InboxMessage row, String receiver, InstanceLocks locks) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED) {
             throw refused(
@@ -224,7 +247,7 @@ public final class MessageRepair {
                 .anyMatch(pause -> pause.channelId().equals(row.channel()))) {
             throw refused(row, "Channel " + row.channel() + " is paused; resume it first");
         }
-        return MessageMdc.with(
+        return () -> MessageMdc.with(
                 row.channel().key(),
                 row.messageId(),
                 row.eventKey(),
@@ -315,11 +338,10 @@ public final class MessageRepair {
             }
             RowChange change = operation.of(session, row, locks);
             write(session, row, change, action.actor());
-            action.audit(
-                    session, ActionMapper.Subject.of(row, change.triggered().firstInstance()), formerState(row));
+            action.audit(session, ActionMapper.Subject.of(row, null), formerState(row));
             return new Changed(row, to, row.lane());
         };
-        boolean inLane = seen.state() != MessageState.PARKED || to == MessageState.DONE;
+        boolean inLane = seen.state() != MessageState.PARKED;
         return change(seen, timeout, inLane, work, changed -> committed.accept(changed.before()));
     }
 

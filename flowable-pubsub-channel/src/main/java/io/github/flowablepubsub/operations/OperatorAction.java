@@ -30,12 +30,13 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
         RETRY_SEND,
         RETRY_JOB,
         RETRY_JOBS,
-        CHANGE_KEY
+        CHANGE_KEY,
+        REMOVE_TOKEN
     }
 
     OperatorAction {
         actor = Texts.storable(required("actor", actor), MAX_ACTOR);
-        boolean needsReason = Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.ENTER, Kind.PAUSE)
+        boolean needsReason = Set.of(Kind.DISCARD, Kind.PARK, Kind.EDIT, Kind.ENTER, Kind.PAUSE, Kind.REMOVE_TOKEN)
                 .contains(kind);
         if (needsReason || (why != null && !why.isBlank())) {
             why = required("reason", why);

@@ -71,6 +71,7 @@ public final class PubSubInboxService {
     private final MessageRepair repair;
     private final MessageEditor editor;
     private final MessageEntry entry;
+    private final TokenRepair tokens;
     private final ChannelControl control;
     private final InstanceQueries instances;
     private final ModelCheck modelCheck;
@@ -83,6 +84,7 @@ public final class PubSubInboxService {
             MessageRepair repair,
             MessageEditor editor,
             MessageEntry entry,
+            TokenRepair tokens,
             PausedChannels paused,
             InstanceQueries instances,
             ModelCheck modelCheck) {
@@ -92,6 +94,7 @@ public final class PubSubInboxService {
         this.repair = repair;
         this.editor = editor;
         this.entry = entry;
+        this.tokens = tokens;
         this.control = new ChannelControl(transactions, channels, paused);
         this.instances = instances;
         this.modelCheck = modelCheck;
@@ -350,6 +353,10 @@ public final class PubSubInboxService {
      * like a message from Pub/Sub, and is marked as {@link InboxMessage#entered()}. Returns when it is stored; the
      * delivery follows asynchronously.
      *
+     * <p>The id of a draft names its wait. Such a message is refused if it does not match that wait, if the wait has
+     * ended, or if a message with its event and key is unfinished. It is parked if the wait ends before its delivery. A
+     * message with an id of your own goes to any receiver.
+     *
      * @param id {@link MessageDraft#id()}, or up to 64 lower-case letters, digits and hyphens of your own. An id is
      *     accepted once for as long as its row is kept, so a call can be repeated safely
      * @return {@link RepairResult.Done} with the new row, which is {@code OPEN}, or {@code PARKED} if it contradicts a
@@ -420,7 +427,8 @@ public final class PubSubInboxService {
     /**
      * Delivers a parked message to one chosen receiver, whatever the channel's cardinality. This resolves an ambiguous
      * message. No other receiver gets it, not even one of another definition. The process runs on the calling thread,
-     * in the transaction that marks the message {@code DONE}.
+     * in the transaction that marks the message {@code DONE}. The other tokens of a double token keep waiting; see
+     * {@link #deliverAndRemoveTokens}.
      *
      * @param receiver id of the execution or plan item instance, or of a process or case instance that waits only once;
      *     see {@link #candidates}
@@ -430,7 +438,49 @@ public final class PubSubInboxService {
      * @throws IllegalArgumentException if the receiver or the actor is blank
      */
     public RepairResult deliver(Seen seen, String receiver, String actor, @Nullable String why) {
-        return repair.deliver(seen, receiver, actor, why);
+        return repair.deliver(
+                seen, receiver, new OperatorAction(OperatorAction.Kind.DELIVER, actor, why), tokens, null);
+    }
+
+    /**
+     * Delivers a parked message to one token of a {@linkplain #doubleTokens double token}, and removes the others in the
+     * same transaction.
+     *
+     * @param receiver id of the token's execution
+     * @return {@link RepairResult.Refused} where {@link #deliver(Seen, String, String, String)} returns it, and if the
+     *     receiver has no {@link DoubleToken#twins()} or one of them can't be removed
+     * @throws IllegalArgumentException if the receiver, the actor or the reason is blank
+     */
+    public RepairResult deliverAndRemoveTokens(Seen seen, String receiver, String actor, String why) {
+        return repair.deliver(
+                seen,
+                receiver,
+                new OperatorAction(OperatorAction.Kind.DELIVER, actor, why),
+                tokens,
+                new OperatorAction(OperatorAction.Kind.REMOVE_TOKEN, actor, why));
+    }
+
+    /**
+     * Returns the tokens of a process instance that wait at the same activity with the same key, and those that
+     * {@link #deliver} has left behind. The elements of a multi-instance activity are not double tokens.
+     *
+     * @return oldest first within an activity; empty for a case, and if there is no such instance
+     */
+    public List<DoubleToken> doubleTokens(String instance) {
+        return tokens.find(instance);
+    }
+
+    /**
+     * Removes a double token with its timers and jobs. It waits a few seconds while a delivery runs in the instance. If it
+     * was the last token of a sub-process or of the instance, that completes, and later steps run on the calling thread.
+     * A message that is parked as ambiguous stays parked.
+     *
+     * @param subscription {@link DoubleToken#subscription()} of the token
+     * @return {@link RemovalResult.Refused} unless {@link #doubleTokens} now lists it without an obstacle
+     * @throws IllegalArgumentException if the actor or the reason is blank
+     */
+    public RemovalResult removeToken(String instance, String subscription, String actor, String why) {
+        return tokens.remove(instance, subscription, new OperatorAction(OperatorAction.Kind.REMOVE_TOKEN, actor, why));
     }
 
     /**

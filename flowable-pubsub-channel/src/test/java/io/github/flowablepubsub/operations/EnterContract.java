@@ -114,6 +114,81 @@ public interface EnterContract {
                 .equals(service().diagnose(real).orElseThrow().enteredInstead()));
     }
 
+    /** Starts an order that waits for two instalments, and returns its first wait. */
+    private WaitingInstance waitForInstalments(String key) {
+        waitFor(key, "{}");
+        lab().node
+                .deployProcess(Models.chain(
+                        key,
+                        Models.catchEvent("first", key),
+                        Models.catchEvent("second", key),
+                        Models.userTask("paid")));
+        return service().search(lab().startOrder(key, key + "-2")).waiting().get(0);
+    }
+
+    @Test
+    default void aDraftIsRefusedOnceItsWaitHasEnded_butAnIdOfYourOwnIsNot() {
+        WaitingInstance wait = waitForInstalments("gone");
+        MessageDraft draft = draft(wait, Map.of());
+        lab().complete("gone", "gone-2", "DONE");
+
+        assertThat(enter(draft)).asString().contains("Refused", "has ended");
+
+        delivered(service()
+                .enter(draft.channel(), "ticket-7", draft.body().getBytes(UTF_8), Map.of(), "erika", "the second"));
+        assertThat(lab().tasks(wait.instance())).isEqualTo(1);
+    }
+
+    @Test
+    default void aDraftIsRefusedWhileTheRealMessageIsUndelivered() {
+        MessageDraft draft = draft(waitForInstalments("stored"), Map.of());
+        service().pause(draft.channel(), ChannelPause.Scope.DELIVERY, "erika", "check");
+        long real = lab().complete("stored", "stored-2", "OPEN").id();
+
+        assertThat(enter(draft)).asString().contains("Refused", "is open (row " + real);
+        service().park(service().get(real).orElseThrow().seen(), "erika", "wrong");
+        service().resume(draft.channel(), "erika", null);
+        assertThat(enter(draft)).asString().contains("Refused", "is parked (row " + real);
+
+        service().discard(service().get(real).orElseThrow().seen(), "erika", "wrong");
+        delivered(enter(draft));
+    }
+
+    @Test
+    default void anEntryThatTheRealMessageOvertakesIsParked() {
+        WaitingInstance wait = waitForInstalments("overtaken");
+        lab().channel("overtaking", "{}", "{'fixedValue': 'overtaken'}".replace('\'', '"'));
+        MessageDraft draft = draft(wait, Map.of());
+        service().pause(draft.channel(), ChannelPause.Scope.DELIVERY, "erika", "check");
+        long entered = enter(draft).id();
+        lab().complete("overtaking", "overtaken-2", "DONE");
+
+        service().resume(draft.channel(), "erika", null);
+
+        Lab.eventually(
+                "settled", () -> service().get(entered).orElseThrow().state().isOutOfQueue());
+        assertThat(service().get(entered).orElseThrow())
+                .extracting(InboxMessage::state, InboxMessage::reason)
+                .containsExactly(MessageState.PARKED, "SUBSCRIPTION_GONE");
+        assertThat(lab().tasks(wait.instance())).isZero();
+    }
+
+    @Test
+    default void aDraftMarksRequiredFields_andItsErrorsBlameNoPublisher() {
+        MessageDraft draft = draft(
+                waitFor(
+                        "needs",
+                        Models.event("needs"),
+                        "{}",
+                        "{'fixedValue': 'needs'}",
+                        ", 'mapping': {'required': ['text']}"),
+                Map.of());
+
+        assertThat(enter(draft)).asString().contains("required field text").doesNotContain("publisher");
+        assertThat(enter(draft, "{")).asString().contains("can't be read").doesNotContain("publisher");
+        assertThat(draft.fields()).map(MessageDraft.Field::required).containsExactly(true, true);
+    }
+
     @Test
     default void aWrongEntryIsDiscardedBeforeAnotherCanBeEntered() {
         WaitingInstance wait = waitFor("again", "{'deduplication': {'key': 'correlationKey'}}");

@@ -84,6 +84,7 @@ final class InboxRoutes {
                 get("instances/overdue").with(WAITS).returns(r -> waits(r, true)),
                 get("instances/diagram").with("q").returns(r -> orders.diagram(r.textOrEmpty("q"))),
                 get("instances/progress").with("q").returns(r -> orders.progress(r.textOrEmpty("q"))),
+                get("instances/double-tokens").with("q").returns(r -> orders.doubleTokens(r.textOrEmpty("q"))),
                 get("instances/suspended").with("limit").returns(r -> service.suspended(r.limit())),
                 get("jobs/failed").with("limit").returns(r -> orders.failedJobs(r.limit())),
                 get("jobs/group").with("q", "limit").returns(r -> orders.failedJobsOf(r.textOrEmpty("q"), r.limit())),
@@ -114,6 +115,14 @@ final class InboxRoutes {
                         .with("receiver")
                         .responds(r -> change(
                                 r, seen -> service.deliver(seen, r.textOrEmpty("receiver"), r.actor(), r.text("why")))),
+                post("*/deliver-and-remove")
+                        .forWriteRole()
+                        .with(SEEN)
+                        .with("receiver")
+                        .responds(r -> change(
+                                r,
+                                seen -> service.deliverAndRemoveTokens(
+                                        seen, r.textOrEmpty("receiver"), r.actor(), r.textOrEmpty("why")))),
                 post("messages/*/preview")
                         .forWriteRole()
                         .with(CONTENT)
@@ -155,6 +164,11 @@ final class InboxRoutes {
                 post("sends/*/retry")
                         .with("instance")
                         .responds(r -> orders.retrySend(r.key(), r.actor(), r.text("why"))),
+                post("waits/*/remove")
+                        .forWriteRole()
+                        .with("instance")
+                        .responds(r -> orders.removeToken(
+                                r.textOrEmpty("instance"), r.key(), r.actor(), r.textOrEmpty("why"))),
                 post("jobs/selected/retry")
                         .forWriteRole()
                         .with("ids", "operation")

@@ -1,16 +1,19 @@
 package io.github.flowablepubsub.starter.endpoint;
 
 import io.github.flowablepubsub.operations.Diagram;
+import io.github.flowablepubsub.operations.DoubleToken;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RemovalResult;
 import io.github.flowablepubsub.operations.Timeline;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Serves the endpoint's timelines, diagrams, failed jobs, and retries of sends and jobs.
+ * Serves the endpoint's timelines, diagrams, failed jobs, double tokens, and retries of sends and jobs.
  *
  * @param showPayload whether errors that may quote bodies are shown
  */
@@ -19,6 +22,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
     record DiagramResponse(@Nullable Diagram diagram) {}
 
     record ProgressResponse(@Nullable Progress progress) {}
+
+    record TokensResponse(List<DoubleToken> tokens) {}
 
     DiagramResponse diagram(String instance) {
         return new DiagramResponse(service.diagram(instance).orElse(null));
@@ -81,6 +86,22 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 job.nextAttempt(),
                 job.exception(),
                 error);
+    }
+
+    TokensResponse doubleTokens(String instance) {
+        return new TokensResponse(service.doubleTokens(instance));
+    }
+
+    WebEndpointResponse<Object> removeToken(String instance, String subscription, String actor, String why) {
+        if (instance.isBlank()) {
+            throw new IllegalArgumentException(
+                    "The instance is missing: give the id of the instance that has this token");
+        }
+        RemovalResult result = service.removeToken(instance, subscription, actor, why);
+        if (result instanceof RemovalResult.Refused refused) {
+            return Responses.refused(refused.why());
+        }
+        return result instanceof RemovalResult.Busy busy ? Responses.busy(busy.why()) : Responses.done();
     }
 
     WebEndpointResponse<Object> retrySend(String job, String actor, @Nullable String why) {

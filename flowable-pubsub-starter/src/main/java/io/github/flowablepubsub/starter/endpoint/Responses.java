@@ -52,6 +52,10 @@ public final class Responses {
         return ok(new Outcome("done", null));
     }
 
+    static WebEndpointResponse<Object> busy(String why) {
+        return new WebEndpointResponse<>(fields(new Outcome("busy", why)), CONFLICT);
+    }
+
     static WebEndpointResponse<Object> refused(String why) {
         return new WebEndpointResponse<>(fields(new Outcome("refused", why)), CONFLICT);
     }

@@ -18,13 +18,15 @@ record SessionResource(InboxAccess access, boolean showPayload) {
             boolean mayPause,
             boolean mayEdit,
             boolean mayRetryJobs,
+            boolean mayRemoveTokens,
             @Nullable Csrf csrf) {}
 
     record Csrf(String header, String token) {}
 
     Session of(SecurityContext login) {
         boolean hasRole = access.hasWriteRole(login);
-        return new Session(user(login), access.mayWrite(login), hasRole, hasRole && showPayload, hasRole, csrf());
+        return new Session(
+                user(login), access.mayWrite(login), hasRole, hasRole && showPayload, hasRole, hasRole, csrf());
     }
 
     static @Nullable String user(SecurityContext login) {

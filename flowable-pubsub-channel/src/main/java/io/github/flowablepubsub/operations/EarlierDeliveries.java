@@ -1,0 +1,116 @@
+package io.github.flowablepubsub.operations;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.base.Suppliers;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.InboxSession;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.runtime.ActivityInstance;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a token that a delivery has left behind from an ordinary wait, such as the next round of a loop. Only an operator
+ * can deliver to one of two tokens, so the audit trail must have that delivery. The engine's runtime activities, which
+ * it keeps at every history level, must also show that another token went on while this one waited.
+ */
+final class EarlierDeliveries {
+
+    private static final String LEFT_WAITING = ", left waiting: ";
+    private static final int MAX_AUDIT_ENTRIES = 1000;
+
+    /** The start of the delete reasons that Flowable's change of state gives. */
+    private static final String MOVED = "Change ";
+
+    private final List<AuditEntry> deliveries;
+    private final Supplier<List<ActivityInstance>> activities;
+
+    EarlierDeliveries(InboxSession session, String instance) {
+        deliveries =
+                session
+                        .actions()
+                        .auditBy(ActionMapper.AuditColumn.INSTANCE_ID_, List.of(instance), MAX_AUDIT_ENTRIES)
+                        .stream()
+                        .filter(entry -> entry.action().equals(OperatorAction.Kind.DELIVER.name()))
+                        .toList();
+        activities = Suppliers.memoize(() -> CommandContextUtil.getProcessEngineConfiguration()
+                .getRuntimeService()
+                .createActivityInstanceQuery()
+                .processInstanceId(instance)
+                .list());
+    }
+
+    /** Returns the end of the audit detail of a delivery that leaves these tokens behind. */
+    static String note(List<DoubleToken> tokens) {
+        return tokens.isEmpty()
+                ? ""
+                : tokens.stream().map(DoubleToken::subscription).collect(Collectors.joining(" ", LEFT_WAITING, ""));
+    }
+
+    boolean isEmpty() {
+        return deliveries.isEmpty();
+    }
+
+    /** Returns when another token went on with the message of this wait; null if none is known to have. */
+    @Nullable
+    Instant leftBehindAt(EventSubscription wait, @Nullable String key) {
+        Instant since = wait.getCreated().toInstant();
+        boolean noted =
+                deliveries.stream().anyMatch(delivery -> leftBy(delivery).contains(wait.getId()));
+        if (!noted && !hasDeliveryWithoutNote(key, since)) {
+            return null;
+        }
+        return activities.get().stream()
+                .filter(other -> other.getActivityId().equals(wait.getActivityId())
+                        && !other.getExecutionId().equals(wait.getExecutionId()))
+                .filter(other -> other.getEndTime() != null && other.getDeleteReason() == null)
+                .map(other -> other.getEndTime().toInstant())
+                // A loop's next round can begin in the millisecond in which the last one ends.
+                .filter(end -> end.isAfter(since) || (noted && end.equals(since)))
+                .min(Comparator.naturalOrder())
+                .filter(end -> !mayHaveLostOtherToken(wait.getActivityId(), end))
+                .orElse(null);
+    }
+
+    private static List<String> leftBy(AuditEntry delivery) {
+        List<String> parts = Splitter.on(LEFT_WAITING).splitToList(Strings.nullToEmpty(delivery.detail()));
+        return parts.size() < 2 ? List.of() : Splitter.on(' ').splitToList(parts.get(1));
+    }
+
+    /** Earlier releases write no note, so their deliveries are recognized by key and time. */
+    private boolean hasDeliveryWithoutNote(@Nullable String key, Instant since) {
+        return key != null
+                && deliveries.stream()
+                        .anyMatch(delivery -> leftBy(delivery).isEmpty()
+                                && Keys.column(key).equals(delivery.correlationKey())
+                                && delivery.at().toInstant().isAfter(since));
+    }
+
+    /** Returns whether an operator may have taken away the token that went on. The instance then needs the other one. */
+    private boolean mayHaveLostOtherToken(String activity, Instant wentOn) {
+        return activities.get().stream()
+                .filter(later -> later.getDeleteReason() != null
+                        && !later.getStartTime().toInstant().isBefore(wentOn))
+                .anyMatch(later -> later.getDeleteReason().startsWith(MOVED)
+                        || (later.getDeleteReason().equals(ExecutionTree.REMOVED)
+                                && later.getActivityId().equals(activity)));
+    }
+
+    /** Counts the tokens that were in an activity or a sub-process up to this time. */
+    long tokensIn(String activity, Instant at) {
+        return activities.get().stream()
+                .filter(run -> run.getActivityId().equals(activity))
+                .filter(run -> !run.getStartTime().toInstant().isAfter(at))
+                .filter(run -> run.getEndTime() == null
+                        || !run.getEndTime().toInstant().isBefore(at))
+                .count();
+    }
+}

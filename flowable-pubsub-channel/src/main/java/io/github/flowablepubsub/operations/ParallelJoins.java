@@ -1,0 +1,84 @@
+package io.github.flowablepubsub.operations;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
+import org.flowable.bpmn.model.Activity;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.Gateway;
+import org.flowable.bpmn.model.ParallelGateway;
+
+/**
+ * Works out from a model whether a parallel join needs some tokens. Flowable fires such a join when as many tokens have
+ * arrived as it has incoming flows, by whichever flow. Other gateways never wait for a token that no longer exists.
+ */
+final class ParallelJoins {
+
+    private static final double ROUNDING = 1e-6;
+
+    private final ParallelGateway join;
+    private final Map<String, Double> arrivalsByNode = new HashMap<>();
+
+    private ParallelJoins(ParallelGateway join) {
+        this.join = join;
+    }
+
+    /**
+     * Finds a join that the removed tokens may reach, and that the others would neither fill exactly once nor avoid.
+     *
+     * @param removed where the tokens stand that are to be removed
+     * @param remaining where each of the other tokens of their scope stands
+     */
+    static Optional<ParallelGateway> needing(FlowNode removed, List<FlowNode> remaining) {
+        return removed.getParentContainer().getFlowElements().stream()
+                .filter(ParallelGateway.class::isInstance)
+                .map(ParallelGateway.class::cast)
+                .filter(join -> join.getIncomingFlows().size() > 1 && arrivals(join, List.of(removed)) > 0)
+                .filter(join -> {
+                    double others = arrivals(join, remaining);
+                    return others > 0
+                            && Math.abs(others - join.getIncomingFlows().size()) > ROUNDING;
+                })
+                .findFirst();
+    }
+
+    private static double arrivals(ParallelGateway join, List<FlowNode> tokens) {
+        return tokens.stream()
+                .mapToDouble(token -> new ParallelJoins(join).arrivalsFrom(token))
+                .sum();
+    }
+
+    /** Returns how many tokens one token at this node can bring to the join. Before another join, it is a fraction. */
+    private double arrivalsFrom(FlowNode node) {
+        if (node.getId().equals(join.getId())) {
+            return 1;
+        }
+        Double known = arrivalsByNode.putIfAbsent(node.getId(), 0.0); // going round a loop adds nothing
+        if (known != null) {
+            return known;
+        }
+        DoubleStream byFlow = node.getOutgoingFlows().stream()
+                .mapToDouble(flow -> arrivalsFrom((FlowNode) flow.getTargetFlowElement()));
+        double arrivals = takesAllFlows(node) ? byFlow.sum() : byFlow.max().orElse(0);
+        if (arrivals > join.getIncomingFlows().size() - ROUNDING) {
+            arrivals = 0; // the join's own fork: a token that passes it needs no other
+        } else if (node instanceof ParallelGateway) {
+            arrivals /= Math.max(1, node.getIncomingFlows().size());
+        } else if (node instanceof Activity activity) {
+            for (BoundaryEvent boundary : activity.getBoundaryEvents()) {
+                arrivals = Math.max(arrivals, arrivalsFrom(boundary));
+            }
+        }
+        arrivalsByNode.put(node.getId(), arrivals);
+        return arrivals;
+    }
+
+    private static boolean takesAllFlows(FlowNode node) {
+        return node instanceof Gateway
+                ? node instanceof ParallelGateway
+                : node.getOutgoingFlows().stream().allMatch(flow -> flow.getConditionExpression() == null);
+    }
+}

@@ -1,0 +1,190 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.correlation.InstanceLocks;
+import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.operations.DoubleTokens.Found;
+import io.github.flowablepubsub.store.ActionMapper;
+import io.github.flowablepubsub.store.AfterCommit;
+import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.LostRaces;
+import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Texts;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.flowable.eventsubscription.api.EventSubscriptionQuery;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes double tokens for an operator, under the lock that deliveries take on their instance. Thread safe. */
+@Internal
+public final class TokenRepair {
+
+    private static final Logger log = LoggerFactory.getLogger(TokenRepair.class);
+
+    private static final ChannelId NO_CHANNEL = new ChannelId("", "");
+
+    private final InboxTransactions transactions;
+    private final Correlator correlator;
+    private final InstanceQueries instances;
+    private final CompositeFailureClassifier classifier;
+
+    public TokenRepair(
+            InboxTransactions transactions,
+            Correlator correlator,
+            InstanceQueries instances,
+            CompositeFailureClassifier classifier) {
+        this.transactions = transactions;
+        this.correlator = correlator;
+        this.instances = instances;
+        this.classifier = classifier;
+    }
+
+    List<DoubleToken> find(String instance) {
+        return transactions.call(
+                session -> find(session, instance).stream().map(Found::token).toList());
+    }
+
+    private List<Found> find(InboxSession session, String instance) {
+        return new DoubleTokens(session, instances, instance).find();
+    }
+
+    /** Removes one token in a transaction of its own, and retries if that loses a race. */
+    RemovalResult remove(String instance, String subscription, OperatorAction action) {
+        for (int tries = 1; ; tries++) {
+            try (InstanceLocks locks = correlator.newLocks(true)) {
+                return transactions.call(
+                        session -> tryRemove(session, instance, subscription, locks, action),
+                        (session, result) -> session.engine().stillThere(Texts.inBasicPlane(subscription)) == 0,
+                        () -> "instance " + Texts.printable(instance));
+            } catch (InstanceBusyException e) {
+                return new RemovalResult.Busy(e.getMessage() + "; try again when its steps have ended");
+            } catch (RuntimeException | Error failure) {
+                if (!classifier.isWorthAnotherTry(failure, false) || tries == LostRaces.MAX_TRIES) {
+                    return failed(failure);
+                }
+            }
+        }
+    }
+
+    private RemovalResult tryRemove(
+            InboxSession session, String instance, String subscription, InstanceLocks locks, OperatorAction action) {
+        Optional<EventSubscription> wait = lock(
+                subscriptions().processInstanceId(Texts.inBasicPlane(instance)).id(Texts.inBasicPlane(subscription)),
+                locks);
+        if (wait.isEmpty() || session.engine().stillThere(wait.get().getId()) == 0) {
+            return new RemovalResult.Refused(
+                    "No process instance has this wait now. Its token may have gone on or been removed");
+        }
+        Found found = withExecution(find(session, instance), wait.get().getExecutionId())
+                .orElse(null);
+        if (found == null) {
+            return new RemovalResult.Refused("This is no double token, so the instance may need it."
+                    + " To end the wait anyway, change the instance's state in Flowable");
+        } else if (found.token().obstacle() != null) {
+            return new RemovalResult.Refused(found.token().obstacle());
+        } else if (found.token().twins().isEmpty() && runsJob(found.branch().getProcessInstance())) {
+            // The job would fail on optimistic locking, and run its step again.
+            return new RemovalResult.Busy("A job of the instance is running; try again when it has ended");
+        }
+        cancel(session, found, action);
+        return new RemovalResult.Done();
+    }
+
+    private static boolean runsJob(ExecutionEntity instance) {
+        return instance.getLockTime() != null
+                && instance.getLockTime()
+                        .toInstant()
+                        .isAfter(CommandContextUtil.getProcessEngineConfiguration()
+                                .getClock()
+                                .getCurrentTime()
+                                .toInstant());
+    }
+
+    /** Locks the instance of a delivery's receiver, and returns the other tokens of its double; empty if it is in none. */
+    List<DoubleToken> twinsOf(InboxSession session, String execution, InstanceLocks locks) {
+        return lock(subscriptions().executionId(Texts.inBasicPlane(execution)), locks).stream()
+                .flatMap(wait -> find(session, wait.getProcessInstanceId()).stream())
+                .map(Found::token)
+                .filter(token -> token.twins().contains(execution))
+                .toList();
+    }
+
+    /**
+     * Removes the tokens that {@link #twinsOf} has found, in the caller's transaction.
+     *
+     * @param refusal creates the exception that rolls it back
+     */
+    void removeAll(
+            InboxSession session,
+            List<DoubleToken> twins,
+            OperatorAction action,
+            Function<String, RuntimeException> refusal) {
+        if (twins.isEmpty()) {
+            throw refusal.apply("The receiver is not the execution of a double token, so there is no token to remove."
+                    + " Look at the message's receivers again");
+        }
+        for (DoubleToken twin : twins) {
+            // Each removal can change what the next one has to cancel.
+            Found found = withExecution(find(session, twin.instance()), twin.execution())
+                    .orElseThrow(() -> refusal.apply("The tokens have changed meanwhile. Look at them again"));
+            if (found.token().obstacle() != null) {
+                throw refusal.apply(found.token().obstacle());
+            }
+            cancel(session, found, action);
+        }
+    }
+
+    private static void cancel(InboxSession session, Found found, OperatorAction action) {
+        DoubleToken token = found.token();
+        ExecutionTree.cancel(found.branch());
+        String key = token.correlationKey() == null ? null : Keys.column(token.correlationKey());
+        String place = "at " + Objects.requireNonNullElse(token.activityName(), token.activity()) + ", execution "
+                + token.execution();
+        action.audit(session, new ActionMapper.Subject(NO_CHANNEL, null, null, key, token.instance()), place);
+        AfterCommit.run(() -> log.info(
+                "Token removed by {} (instance {} {})",
+                Texts.printable(action.actor() + ": " + action.why()),
+                token.instance(),
+                Texts.printable(place)));
+    }
+
+    private static Optional<Found> withExecution(List<Found> tokens, String execution) {
+        return tokens.stream()
+                .filter(found -> found.token().execution().equals(execution))
+                .findFirst();
+    }
+
+    private Optional<EventSubscription> lock(EventSubscriptionQuery query, InstanceLocks locks) {
+        Optional<EventSubscription> wait = query.list().stream().findFirst();
+        wait.ifPresent(found -> correlator.lockInstanceOf(found, locks));
+        return wait;
+    }
+
+    private static EventSubscriptionQuery subscriptions() {
+        return CommandContextUtil.getProcessEngineConfiguration()
+                .getRuntimeService()
+                .createEventSubscriptionQuery();
+    }
+
+    private RemovalResult failed(Throwable failure) {
+        log.debug("A token could not be removed", failure);
+        if (DatabaseFailures.isTransient(classifier.kind(failure))) {
+            return new RemovalResult.Busy("The database failed (" + DatabaseFailures.summary(failure)
+                    + "); if that was at the commit, the token may have been removed. Trying again is safe");
+        }
+        return new RemovalResult.Refused("The process failed, and the token stays: " + Causes.names(failure)
+                + ". Fix it; the whole failure is logged at DEBUG by " + TokenRepair.class.getName());
+    }
+}
