@@ -139,6 +139,19 @@
           <artifactId>flowable-spring-boot-starter-process-rest</artifactId>
           <version>${flowable.version}</version>
         </dependency>
+        <!-- To upload a channel, as in flowable-rest. -->
+        <dependency>
+          <groupId>org.flowable</groupId>
+          <artifactId>flowable-event-registry-rest</artifactId>
+          <version>${flowable.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -134,11 +134,23 @@ public final class DefinitionFiles {
         Context.getCommandContext()
                 .addAttribute(FILE_OF_CHANNEL + json.path("key").asText(""), file);
         boolean ours = json.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
-        if (!ours || !json.path("channelType").asText().matches("inbound|outbound")) { // else the validator reports
+        if (ours && json.path("channelType").asText().matches("inbound|outbound")) {
+            requireValid(file, text, flowable);
+        } else {
             requireAccepted(
                     file,
                     () -> flowable.convertToChannelModel(text),
                     ". A Pub/Sub channel has \"type\": \"pubsub\", and \"channelType\": \"inbound\" or \"outbound\"");
+        }
+    }
+
+    /** Validates a Pub/Sub channel before Flowable's parser, whose exception hides the cause from a REST client. */
+    private static void requireValid(String file, String text, ChannelJsonConverter flowable) {
+        try {
+            flowable.convertToChannelModel(text);
+        } catch (RuntimeException e) {
+            boolean byValidator = e.getCause() instanceof FlowableIllegalArgumentException;
+            throw byValidator ? new FlowableIllegalArgumentException(e.getMessage(), e) : refused(file, e, "");
         }
     }
 
@@ -153,9 +165,13 @@ public final class DefinitionFiles {
         try {
             flowable.run();
         } catch (RuntimeException e) {
-            throw new FlowableIllegalArgumentException(
-                    file + " is refused by Flowable: " + Causes.root(e).getMessage() + fix, e);
+            throw refused(file, e, fix);
         }
+    }
+
+    private static FlowableIllegalArgumentException refused(String file, RuntimeException cause, String fix) {
+        return new FlowableIllegalArgumentException(
+                file + " is refused by Flowable: " + Causes.root(cause).getMessage() + fix, cause);
     }
 
     /** Returns the file's JSON; null if only Flowable can parse it, whose mapper may be more lenient than the plugin's. */
