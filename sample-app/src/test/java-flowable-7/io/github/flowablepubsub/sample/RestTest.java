@@ -49,7 +49,7 @@ class RestTest {
                     .isEqualTo(200);
             assertThat(get(port, JOBS, "admin:" + printed.group(1)).body())
                     .contains("AMBIGUOUS: ", "UNREADABLE: ", "NO_MATCH: ", "\"total\":3");
-            String overdue = Files.readAllLines(Path.of("../docs/operations.md")).stream()
+            String overdue = Files.readAllLines(Path.of("../docs/admin-ui.md")).stream()
                     .filter(line -> line.startsWith("GET /process-api"))
                     .findFirst()
                     .orElseThrow()
