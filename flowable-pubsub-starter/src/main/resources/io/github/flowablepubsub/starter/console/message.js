@@ -1,9 +1,11 @@
 /** One message: cause, next step and buttons; then diagram, timeline and content. */
+import { advisedAction } from "./advice.js";
 import { get, query, session } from "./api.js";
+import { missedMessage, unfinishedMessages } from "./arrivals.js";
 import { editMessage } from "./edit.js";
 import { keyText } from "./keys.js";
-import { showOrder } from "./order.js";
-import { ago, badge, count, el, fill, orderLink, section, sentence, time } from "./page.js";
+import { orderOf, showOrder } from "./order.js";
+import { advise, ago, badge, count, el, fill, nodes, orderLink, section, sentence, time } from "./page.js";
 import { act } from "./repair.js";
 import { loadSimilar } from "./similar.js";
 
@@ -16,12 +18,13 @@ const MAX_BODY = 100_000;
  */
 export function messageView(view, id) {
   const order = section("order");
+  const timeline = get("/messages/timeline" + query({ q: id }));
   return Promise.all([
     fill(view, get("/" + id), (message) => {
       followDelivery(view, message);
-      return showMessage(message, order);
+      return showMessage(message, timeline, order);
     }),
-    fill(order, get("/messages/timeline" + query({ q: id })), showOrder),
+    fill(order, timeline, showOrder),
   ]);
 }
 
@@ -46,10 +49,11 @@ function followDelivery(view, shown) {
 
 /**
  * @param {MessageDetails} message
+ * @param {Promise<Timeline>} timeline
  * @param {HTMLElement} order
  */
-function showMessage(message, order) {
-  const { cause, nextStep, blockedBy, enteredInstead } = message.diagnosis;
+function showMessage(message, timeline, order) {
+  const { enteredInstead } = message.diagnosis;
   const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
   // For other reasons the error repeats what the page shows.
   const errorIsCause = (unfinished || message.reason === "FILTERED") && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK"].includes(message.reason ?? "");
@@ -59,8 +63,7 @@ function showMessage(message, order) {
     el(
       "div",
       { class: `diagnosis ${message.state}` },
-      el("p", { class: "title" }, sentence(cause)),
-      el("p", {}, sentence(nextStep), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]),
+      showCause(message, timeline),
       enteredInstead !== undefined && el("p", {}, el("a", { href: "#/" + enteredInstead }, "Open the entered message")),
       unfinished && session.mayWrite && showButtons(message),
       message.retryableFiltered && session.mayWrite && el("p", { class: "actions" }, el("button", { click: () => act("retry", message) }, "Retry")),
@@ -73,6 +76,31 @@ function showMessage(message, order) {
     showFacts(message),
     showBody(message),
   ];
+}
+
+/**
+ * Cause and next step. Only the order's timeline knows whether a message without a receiver had come in time.
+ * @param {MessageDetails} message
+ * @param {Promise<Timeline>} timeline
+ */
+function showCause(message, timeline) {
+  const { cause, nextStep, blockedBy } = message.diagnosis;
+  /** @type {(verdict: Verdict) => Content} */
+  const show = ({ why, next }) => [el("p", { class: "title" }, why), el("p", {}, next)];
+  const [first, ...details] = cause.split(/(?<=\.) (?=\p{L})/u);
+  const next = [sentence([...details, nextStep].join(" ")), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]];
+  const target = el("div", {}, show({ why: sentence(first), next }));
+  /** @param {Timeline} found */
+  const correct = (found) => {
+    const unmatched = message.reason === "NO_MATCH" && unfinishedMessages(found).some(({ row }) => row === message.id);
+    const missed = unmatched && missedMessage({ ...found, messages: [message], order: orderOf(found.instances) });
+    if (missed) {
+      target.replaceChildren(...nodes(show(missed)));
+    }
+  };
+  // The order's section reports a timeline that can't be loaded.
+  timeline.then(correct, () => undefined);
+  return target;
 }
 
 /**
@@ -92,14 +120,15 @@ function showError({ summary, details, detailsHidden }, open) {
 
 /** @param {MessageDetails} message */
 function showButtons(message) {
-  return el(
-    "p",
-    { class: "actions" },
-    message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
-    ["PARKED", "WAITING"].includes(message.state) && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
-    message.state !== "PARKED" && el("button", { click: () => act("park", message) }, "Park"),
-    el("button", { click: () => act("discard", message) }, "Discard"),
-  );
+  const buttons = {
+    retry: message.reason !== "HELD_BACK" && el("button", { click: () => act("retry", message) }, "Retry"),
+    edit: ["PARKED", "WAITING"].includes(message.state) && session.mayEdit && el("button", { click: () => editMessage(message) }, "Edit and retry"),
+    park: message.state !== "PARKED" && el("button", { click: () => act("park", message) }, "Park"),
+    discard: el("button", { click: () => act("discard", message) }, "Discard"),
+  };
+  const action = advisedAction(message);
+  const advised = action && buttons[action];
+  return el("p", { class: "actions" }, advise(advised), Object.values(buttons).filter((button) => button !== advised));
 }
 
 /** @param {MessageDetails} message */
