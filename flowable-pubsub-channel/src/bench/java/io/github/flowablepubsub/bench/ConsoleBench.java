@@ -92,6 +92,11 @@ final class ConsoleBench {
             inbox.lastDay();
             return found;
         });
+        InboxFilter open =
+                InboxFilter.UNFINISHED.withStates(List.of(MessageState.OPEN)).withChannel(Models.CHANNEL);
+        measure(
+                "messages of a backlog",
+                () -> inbox.findNewest(open, Long.MAX_VALUE, 10).messages().size());
         String group = inbox.failedJobs(1).groups().get(0).id();
         measure(
                 "jobs of a group",
@@ -115,6 +120,17 @@ final class ConsoleBench {
                     .size());
             inbox.diagram(instance);
             return inbox.progress(instance).isPresent() ? 1 : 0;
+        });
+        String computed = ConsoleData.instanceId(db, ConsoleData.QUEUED_ORDER);
+        long queued = db.number("select ID_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = 'queued'");
+        measure("order page, computed key and queued message", () -> {
+            inbox.search(computed);
+            sideBySide(
+                    () -> inbox.similarMessages("A-" + ConsoleData.QUEUED_ORDER).size(),
+                    () -> inbox.count(keyless).size(),
+                    () -> inbox.groups().groups().size(),
+                    () -> inbox.diagnose(queued).isPresent() ? 1 : 0);
+            return inbox.progress(computed).isPresent() ? 1 : 0;
         });
         for (String text : List.of("A-4711", "a-4711", "a-", "order 4711", "m4711", instance, "unknown")) {
             measure("search " + text, () -> {

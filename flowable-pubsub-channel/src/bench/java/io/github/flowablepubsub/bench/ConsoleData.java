@@ -11,6 +11,9 @@ final class ConsoleData {
     /** The key of a waiting message that is meant for the order A-4711. */
     static final String TYPO = "A-47l1";
 
+    /** The order whose message is queued, and whose variables do not reveal its key. */
+    static final int QUEUED_ORDER = 4712;
+
     /** The id of instance {@code g}, in the form and random order of the engine's ids. */
     private static final String INSTANCE = "md5('i' || g)::uuid::text";
 
@@ -40,6 +43,26 @@ final class ConsoleData {
             select 'v' || g, 1, 'string', 'auftragId', %1$s, %1$s, 'A-' || g from
             """
                     .formatted(INSTANCE);
+
+    /** Each instance has had an earlier wait, which a timer has interrupted. */
+    private static final String INTERRUPTED_WAITS =
+            """
+            insert into ACT_RU_ACTINST (ID_, PROC_DEF_ID_, PROC_INST_ID_, EXECUTION_ID_, ACT_ID_, ACT_TYPE_, START_TIME_, END_TIME_, DELETE_REASON_)
+            select 'a' || g, d.ID_, %s, %s, 'warten', 'intermediateCatchEvent', now(), now(), 'event based gateway cancel'
+            from ACT_RE_PROCDEF d,
+            """
+                    .formatted(INSTANCE, TOKEN);
+
+    private static final String HISTORIC_VARIABLES =
+            """
+            insert into ACT_HI_VARINST (ID_, VAR_TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_)
+            select ID_, TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_ from ACT_RU_VARIABLE
+            """;
+    private static final String QUEUED =
+            """
+            insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, NEXT_ATTEMPT_)
+            select 'rueckmeldungen', 'queued', '', 'auftragAbgeschlossen', 'A-' || g, 'A-' || g, 'OPEN', '{}', now(), now(), now() from
+            """;
     private static final String UNFINISHED =
             """
             insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_, STATE_, REASON_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, EXPIRES_AT_)
@@ -95,7 +118,10 @@ final class ConsoleData {
                 "set session_replication_role = replica",
                 EXECUTIONS + series,
                 SUBSCRIPTIONS + series,
-                VARIABLES + series,
+                VARIABLES + series + " where g != " + QUEUED_ORDER,
+                HISTORIC_VARIABLES,
+                INTERRUPTED_WAITS + series,
+                QUEUED + db.series(QUEUED_ORDER, QUEUED_ORDER),
                 UNFINISHED + db.series(1, instances / 10),
                 FAILING + db.series(1, instances / 20),
                 FINISHED + db.series(1, finished),

@@ -46,6 +46,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 abstract class TimelineContract {
     static final String SYNCHRONOUS = "<flowable:sendSynchronously>true</flowable:sendSynchronously>";
     private static final String AWAITS_REPLY = "flowable:triggerable='true'";
+    private static final String TIMER = "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";
+    private static final String DEADLINE = "<boundaryEvent id='deadline' attachedToRef='warten'>" + TIMER
+            + "</boundaryEvent>" + Models.flow("deadline", "rechnung");
 
     /** The orders for which the bean {@code billing} fails. */
     private final Set<String> unbillable = ConcurrentHashMap.newKeySet();
@@ -141,6 +144,137 @@ abstract class TimelineContract {
                         () -> inbox.search(instance).unsent(),
                         unsent -> unsent.size() == 1 && unsent.get(0).state() != Sends.State.PENDING)
                 .get(0);
+    }
+
+    /** Starts an order without a business key, which waits for the parcels ORDER-1 to ORDER-3 until a deadline. */
+    private String startParcels(String order, String keyExpression) {
+        lab.node.deployProcess(Models.process(
+                order,
+                "<receiveTask id='warten'>"
+                        + Models.eventOf("auftragAbgeschlossen").replace("${auftragId}", keyExpression)
+                        + "<multiInstanceLoopCharacteristics flowable:collection='${parcels}' flowable:elementVariable='parcel'/></receiveTask>",
+                DEADLINE));
+        List<String> parcels = List.of(order + "-1", order + "-2", order + "-3");
+        return runtime.startProcessInstanceByKey(order, Map.of("auftragId", order, "parcels", parcels))
+                .getId();
+    }
+
+    private long complete(String key, String state) {
+        return lab.inbox
+                .messageInState(lab.publish("completions", Models.completion(key, 1)), state)
+                .id();
+    }
+
+    private long park(String key) {
+        String unreadable = "{\"auftragId\": \"" + key + "\", \"erledigtePositionen\": \"many\"}";
+        return lab.inbox
+                .messageInState(lab.publish("completions", unreadable), "PARKED")
+                .id();
+    }
+
+    private void fireTimer(String instance) {
+        ManagementService jobs = lab.node.engine.getManagementService();
+        jobs.moveTimerToExecutableJob(jobs.createTimerJobQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId());
+        soon().until(() -> jobs.createJobQuery().processInstanceId(instance).count() == 0);
+    }
+
+    private void completeTask(String instance) {
+        var tasks = lab.node.engine.getTaskService();
+        tasks.complete(tasks.createTaskQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"boxes, ${parcel}, boxes", "crates, ${parcel.toUpperCase()}, CRATES"})
+    void theTimelineFollowsTheKeyOfTheParcelThatStillWaits(String order, String keyExpression, String prefix) {
+        String instance = startParcels(order, keyExpression);
+        complete(prefix + "-1", "DONE");
+        complete(prefix + "-3", "DONE");
+        long parked = park(prefix + "-2");
+        long foreign = park(prefix + "-4");
+
+        assertThat(entries(order, Timeline.Received.class))
+                .extracting(Timeline.Received::row)
+                .contains(parked)
+                .doesNotContain(foreign);
+        assertThat(inbox.search(order).waiting())
+                .extracting(WaitingInstance::correlationKey)
+                .containsExactly(prefix + "-2");
+        assertThat(instance(instance).correlationKey()).isEqualTo(order);
+        assertThat(inbox.progress(instance).orElseThrow().tokens())
+                .extracting(Progress.Tokens::count)
+                .containsExactly(1L);
+    }
+
+    @Test
+    void onlyTheParcelThatCameBeforeTheDeadlineWasMissed_alsoAfterTheOrdersEnd() {
+        String instance = startParcels("pallets", "${parcel}");
+        complete("pallets-1", "DONE");
+        complete("pallets-1", "WAITING");
+        long inTime = park("pallets-2");
+        fireTimer(instance);
+        long late = complete("pallets-3", "WAITING");
+        completeTask(instance);
+
+        assertThat(entries(instance, Timeline.Missed.class))
+                .extracting(Timeline.Missed::row)
+                .containsExactly(inTime);
+        assertThat(entries(instance, Timeline.Received.class))
+                .extracting(Timeline.Received::row)
+                .contains(late);
+        assertThat(entries(instance, Timeline.Fired.class))
+                .extracting(Timeline.Fired::activity)
+                .containsExactly("deadline");
+        assertThat(entries(instance, Timeline.Completed.class))
+                .extracting(Timeline.Completed::activity)
+                .containsExactly("rechnung");
+    }
+
+    @Test
+    void aTimerBehindAnEventBasedGatewayFiresOnlyIfItWins() {
+        lab.node.deployProcess(Models.definitions(
+                "race",
+                "<startEvent id='start'/><eventBasedGateway id='either'/>" + Models.catchEvent("paid")
+                        + "<intermediateCatchEvent id='deadline'>" + TIMER + "</intermediateCatchEvent>"
+                        + Models.flow("start", "either") + Models.flow("either", "paid")
+                        + Models.flow("either", "deadline")));
+        String paid = lab.startOrder("race", "race-1");
+        String expired = lab.startOrder("race", "race-2");
+        complete("race-1", "DONE");
+        park("race-2");
+        fireTimer(expired);
+
+        assertThat(entries(paid, Timeline.Fired.class)).isEmpty();
+        assertThat(entries(expired, Timeline.Fired.class)).hasSize(1);
+        assertThat(entries(expired, Timeline.Missed.class))
+                .extracting(Timeline.Missed::activity)
+                .containsExactly("paid");
+    }
+
+    @Test
+    void aCompletedTaskEndsTheWaitOfItsBoundaryEvent_andFiresNoTimer() {
+        lab.node.deployProcess(Models.process(
+                "approval",
+                Models.userTask("warten"),
+                DEADLINE + "<boundaryEvent id='cancel' attachedToRef='warten'>" + Models.eventOf("auftragAbgeschlossen")
+                        + "</boundaryEvent>" + Models.flow("cancel", "end")));
+        String instance = lab.startOrder("approval", "approval-1");
+        park("approval-1");
+        completeTask(instance);
+        runtime.deleteProcessInstance(instance, null);
+
+        assertThat(entries(instance, Timeline.Missed.class))
+                .extracting(Timeline.Missed::activity)
+                .containsExactly("cancel");
+        assertThat(entries(instance, Timeline.Completed.class))
+                .extracting(Timeline.Completed::activity)
+                .containsExactly("warten");
+        assertThat(entries(instance, Timeline.Fired.class)).isEmpty();
     }
 
     @Test
