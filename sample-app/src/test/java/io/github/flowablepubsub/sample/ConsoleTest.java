@@ -417,7 +417,7 @@ class ConsoleTest extends ConsoleFixture {
                     .startProcessInstanceByKey("slow", Map.of("auftragId", "S-1", "positionen", 1));
             healthWarns("stuck deliveries: 1");
             search("S-1");
-            browser.textWith("Delivery of S-1 has been stuck at rechnungStellen.*Timeline");
+            browser.textWith("S-1.*is being delivered.*delivery is stuck at rechnungStellen.*Timeline");
             browser.picture("console-stuck", 700);
         } finally {
             service.countDown();

@@ -466,8 +466,8 @@ class OperatorTasksTest extends ConsoleFixture {
         soon().until(() -> inbox.modelFindings().size() == 2);
 
         open("");
-        press("Model finding");
-        assertThat(sees("2\\s+Model finding.*MISSING_CORRELATION in refund.bpmn20.xml, at payment"))
+        press("Model error");
+        assertThat(sees("2\\s+Model error.*MISSING_CORRELATION in refund.bpmn20.xml, at payment"))
                 .contains("It takes any order's message.", MARKUP);
         assertThat(browser.run("return window.hacked ?? document.querySelector('img')"))
                 .isNull();

@@ -53,7 +53,8 @@ async function read(response) {
     .then((text) => JSON.parse(text, collectKeyTexts))
     .catch(() => null);
   if (!answer || (!response.ok && response.status !== 409)) {
-    throw new Error(answer?.why ?? `The application responded with ${response.ok ? "a page instead of data" : "status " + response.status}. Reload the page; you may have to log in again.`);
+    const advice = response.status >= 500 ? "Check its health and its log." : "Reload the page; you may have to log in again.";
+    throw new Error(answer?.why ?? `The application responded with ${response.ok ? "a page instead of data" : "status " + response.status}. ${advice}`);
   }
   return answer;
 }

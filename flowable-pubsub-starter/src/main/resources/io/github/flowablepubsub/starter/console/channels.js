@@ -1,7 +1,6 @@
 /** Inbound channels, their pauses, and this node's problems. */
 import { change, mainButton } from "./actions.js";
 import { session } from "./api.js";
-import { keyText } from "./keys.js";
 import { ago, count, el, time } from "./page.js";
 
 /** @type {Record<string, string[]>} */
@@ -20,16 +19,11 @@ const STATES = {
  * The lines above every view.
  * @param {Channels} response
  */
-export function showNotices({ relay, channels, pauses, stuckDeliveries }) {
+export function showNotices({ relay, channels, pauses }) {
   /** @type {Content[]} */
   const lines = [
     ...pauses.map((pause) => [session.mayPause && el("span", { class: "actions" }, resumeButton(pause)), `Channel ${nameOf(pause)} is paused (${pause.scope.toLowerCase()}) since `, time(pause.since), ` by ${pause.actor}: ${pause.why}`]),
     ...channels.filter(isDown).map((channel) => [`Channel ${nameOf(channel)} can't receive messages`, channel.since && [" since ", time(channel.since)], "."]),
-    ...stuckDeliveries.map(({ row, correlationKey, activity = "an unknown activity", seconds }) => [
-      "Delivery of ",
-      el("a", { href: "#/" + row }, keyText(correlationKey ?? `row ${row}`)),
-      ` has been stuck at ${activity} for ${count(seconds)} s on this node. The log has its stack trace.`,
-    ]),
     !relay && "This node delivers nothing: its relay has stopped. Check the log, and restart the node.",
   ];
   return lines.map((line) => line && el("p", { class: "notice" }, line));
@@ -83,7 +77,8 @@ function pause({ channel, channelTenant }) {
     el("option", { value: "DELIVERY" }, "Delivery only: keep storing messages"),
     el("option", { value: "CONSUMPTION" }, "Consumption too: leave messages in Pub/Sub"),
   );
-  const question = { title: `Pause ${channel} on all nodes?`, content: el("label", {}, "Scope", scope), button: mainButton("Pause"), needsReason: true };
+  const timers = el("p", {}, el("b", {}, "Timers keep running."), " If one ends a wait during the pause, its order goes on without the message, even if that came in time.");
+  const question = { title: `Pause ${channel} on all nodes?`, content: [timers, el("label", {}, "Scope", scope)], button: mainButton("Pause"), needsReason: true };
   return change(question, `/channels/${encodeURIComponent(channel)}/pause`, { channelTenant }, "The channel was paused.");
 }
 

@@ -7,7 +7,7 @@ import { messagesView } from "./list.js";
 import { messageView } from "./message.js";
 import { searchView } from "./order.js";
 import { overviewView } from "./overview.js";
-import { byId, fill, section, submitted, timeZone } from "./page.js";
+import { byId, nodes, section, submitted, timeZone } from "./page.js";
 import { keepView, linkTo, restoreView } from "./route.js";
 import { sendsView } from "./sends.js";
 import { suspendedView } from "./suspended.js";
@@ -20,7 +20,10 @@ if (window.top !== window.self) {
   throw new Error("framed");
 }
 
-const ready = fill(byId("who"), loadSession(), () => [session.user && `Logged in as ${session.user}`, !session.mayWrite && " (read-only)"]);
+const ready = loadSession().then(
+  () => byId("who").append(...nodes([session.user && `Logged in as ${session.user}`, !session.mayWrite && " (read-only)"])),
+  () => byId("who").append("Your permissions could not be loaded. Reload the page."),
+);
 
 byId("zone").textContent = `Times in ${timeZone()}`;
 
@@ -68,7 +71,8 @@ async function show() {
   await ready;
   const view = section("view");
   main.replaceChildren(view);
-  fill(byId("notices"), get("/channels"), showNotices);
+  // In an outage the view's own requests fail too, and it reports that once.
+  get("/channels").then(showNotices, () => []).then((notices) => byId("notices").replaceChildren(...nodes(notices)));
   if (!isMessage && path !== "/search") {
     const [name, showView] = Object.hasOwn(VIEWS, path) ? VIEWS[path] : ["Overview", overviewView];
     setTitle(name);

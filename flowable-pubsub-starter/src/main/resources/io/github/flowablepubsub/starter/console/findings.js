@@ -9,10 +9,10 @@ export function findingProblems({ findings }) {
   const files = [...new Set(findings.map(({ file }) => file))];
   /** @type {Problem} */
   const problem = {
-    severity: "STALLED",
+    severity: "MODEL",
     count: findings.length,
-    name: "Model findings",
-    what: "Model finding",
+    name: "Model errors",
+    what: "Model error",
     cause: findings[0]?.problem,
     where: [files[0], files.slice(1).join(", ")],
     details: async () => el("ul", { class: "cards" }, findings.map(showFinding)),

@@ -1,10 +1,11 @@
-/** The overview's problems with messages. Those that are queued, or wait for an instance, are no problem. */
+/** The overview's problems with messages. Those that wait for an instance are no problem. */
+import { advisedAction } from "./advice.js";
 import { get, query, session } from "./api.js";
 import { changeGroup, changeMatching } from "./bulk.js";
 import { nameOf } from "./channels.js";
 import { address } from "./filter.js";
 import { messageLink, showError } from "./list.js";
-import { badge, code, count, el, exceptionName, isFailing, reasonLabel, sentence, word } from "./page.js";
+import { advise, badge, code, count, el, exceptionName, isFailing, reasonLabel, sentence, word } from "./page.js";
 import { bulkButton } from "./problems.js";
 
 const UNFOLDED = 10;
@@ -37,13 +38,25 @@ function common(group) {
 }
 
 /**
- * A message that is still retried, or waits, is not offered for discarding.
- * @param {string} state
- * @param {string} name
+ * The advised action first. A message that is still retried, or waits, is not offered for discarding.
+ * @param {Group | MessageFailure} group
+ * @param {{ name: string, href: string }} problem
  * @param {(action: "retry" | "discard") => unknown} change
  */
-function buttons(state, name, change) {
-  return session.mayWrite && state !== "WAITING" && [bulkButton("Retry", name, () => change("retry")), state === "PARKED" && bulkButton("Discard", name, () => change("discard"))];
+function buttons(group, { name, href }, change) {
+  if (!session.mayWrite || group.state === "WAITING") {
+    return false;
+  }
+  const retry = bulkButton("Retry", name, () => change("retry"));
+  const discard = group.state === "PARKED" && bulkButton("Discard", name, () => change("discard"));
+  switch (advisedAction(group)) {
+    case "retry":
+      return [advise(retry), discard];
+    case "discard":
+      return [advise(discard), retry];
+    default:
+      return [advise(el("a", { href, "aria-label": `Review: ${name}` }, "Review")), retry, discard];
+  }
 }
 
 /**
@@ -53,16 +66,17 @@ function buttons(state, name, change) {
 function groupProblem(group) {
   const { filter, ...problem } = common(group);
   const details = async () => showMembers((await get(query({ ...filter, limit: UNFOLDED }))).messages, group.messages);
+  const href = group.messages === 1 ? "#/" + group.newest : problem.href;
   return {
     ...problem,
-    href: group.messages === 1 ? "#/" + group.newest : problem.href,
+    href,
     count: group.messages,
     cause: group.advice,
     where: [nameOf(group)],
     since: group.oldest,
     details,
     // Without a reason, the filter would also match the messages of the other groups.
-    action: group.reason && buttons(group.state, problem.name, (action) => changeMatching(action, filter)),
+    action: group.reason && buttons(group, { ...problem, href }, (action) => changeMatching(action, filter)),
   };
 }
 
@@ -82,7 +96,7 @@ function failureProblem(group) {
     where: activity ? [code(activity), nameOf(group)] : [nameOf(group)],
     since: group.since,
     details: async () => showMembers(examples, ids.length),
-    action: buttons(group.state, name, (action) => changeGroup(action, group)),
+    action: buttons(group, { ...problem, name }, (action) => changeGroup(action, group)),
   };
 }
 
@@ -90,7 +104,7 @@ function failureProblem(group) {
  * @param {Message[]} messages
  * @param {number} total
  */
-function showMembers(messages, total) {
+export function showMembers(messages, total) {
   return [
     el("ul", {}, messages.map((message) => el("li", {}, messageLink(message), showError(message)))),
     total > messages.length && el("p", { class: "quiet" }, `These are the first ${messages.length} of ${count(total)}.`),

@@ -2,7 +2,7 @@
 import { change, confirmChange, mainButton, report } from "./actions.js";
 import { get, query, session } from "./api.js";
 import { runInSteps } from "./bulk.js";
-import { code, count, el, errorText, exceptionName, fill, orderLink, time } from "./page.js";
+import { advise, code, count, el, errorText, exceptionName, fill, orderLink, time } from "./page.js";
 import { bulkButton, showProblems } from "./problems.js";
 
 const STATES = { DEAD_LETTERED: "Dead-lettered", FAILING: "Failing", RETRYING: "Being retried", SUSPENDED: "Suspended" };
@@ -93,7 +93,7 @@ export function jobProblems({ groups }) {
       where: [stepOf(example), tenant ? `${process} of ${tenant}` : process],
       since,
       details: async () => showMembers(await get("/jobs/group" + query({ q: id, limit: LISTED })), total),
-      action: session.mayRetryJobs && bulkButton("Retry", name, () => retryGroup(group)),
+      action: session.mayRetryJobs && advise(bulkButton("Retry", name, () => retryGroup(group))),
     };
   });
 }

@@ -1,12 +1,13 @@
 /** The whole incident on one screen: counts, problems, the day's chart and the channels. */
 import { get } from "./api.js";
+import { backlogProblems, stuckProblems } from "./backlog.js";
 import { showChannels, showNotices } from "./channels.js";
 import { showDay } from "./chart.js";
 import { address } from "./filter.js";
 import { findingProblems, showHints } from "./findings.js";
 import { messageProblems } from "./groups.js";
 import { jobProblems, showJobLimits } from "./jobs.js";
-import { byId, count, el, fill, isFailing, section } from "./page.js";
+import { byId, count, el, fill, isFailing, nodes, section } from "./page.js";
 import { showProblems } from "./problems.js";
 import { refresh } from "./refresh.js";
 import { countUnsent, sendProblems, showOutbound } from "./sends.js";
@@ -16,8 +17,8 @@ import { overdueProblems } from "./waiting.js";
 /** @typedef {Awaited<ReturnType<typeof loadState>>} State */
 
 async function loadState() {
-  /** @type {[Groups, MessageFailures, FailedJobs, Sends, Waits, Suspended, Findings]} */
-  const [messages, failures, jobs, sends, overdue, suspended, modelCheck] = await Promise.all([
+  /** @type {[Groups, MessageFailures, FailedJobs, Sends, Waits, Suspended, Findings, Channels]} */
+  const [messages, failures, jobs, sends, overdue, suspended, modelCheck, node] = await Promise.all([
     get("/groups"),
     get("/messages/failed"),
     get("/jobs/failed?limit=20"),
@@ -25,30 +26,41 @@ async function loadState() {
     get("/instances/overdue?limit=200"),
     get("/instances/suspended?limit=10"),
     get("/findings"),
+    get("/channels"),
   ]);
-  return { messages, failures, jobs, sends, overdue, suspended, modelCheck };
+  return { messages, failures, jobs, sends, overdue, suspended, modelCheck, node };
 }
 
 /** @param {HTMLElement} view */
 export function overviewView(view) {
-  const [counts, problems, hints, chart, inbound, outbound] = ["counts", "incident", "hints", "chart", "channels", "channels"].map(section);
-  view.append(counts, el("div", { class: "columns" }, el("div", {}, problems, hints), el("div", { class: "side" }, chart, inbound, outbound)));
-  view.removeAttribute("aria-busy");
+  const chart = section("chart");
   const load = async () => {
-    const all = loadState();
-    const node = get("/channels");
-    await Promise.all([
-      fill(counts, all, showCounts),
-      fill(problems, all, showIncident),
-      fill(hints, all, ({ modelCheck }) => showHints(modelCheck)),
-      fill(inbound, node, showChannels),
-      fill(outbound, all, ({ sends }) => showOutbound(sends)),
-      fill(byId("notices"), node, showNotices),
-    ]);
-    return fill(chart, get("/day"), showDay);
+    await fill(view, loadState(), (state) => {
+      byId("notices").replaceChildren(...nodes(showNotices(state.node)));
+      return showOverview(state, chart);
+    });
+    return chart.isConnected && fill(chart, get("/day"), showDay);
   };
   refresh(view, load);
   return load();
+}
+
+/**
+ * @param {State} state
+ * @param {HTMLElement} chart
+ */
+function showOverview(state, chart) {
+  /** @type {(name: string, content: Content) => Content} */
+  const part = (name, content) => el("section", { class: name }, content);
+  return [
+    part("counts", showCounts(state)),
+    el(
+      "div",
+      { class: "columns" },
+      el("div", {}, part("incident", showIncident(state)), part("hints", showHints(state.modelCheck))),
+      el("div", { class: "side" }, chart, part("channels", showChannels(state.node)), part("channels", showOutbound(state.sends))),
+    ),
+  ];
 }
 
 /** @param {State} state */
@@ -74,9 +86,11 @@ function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
 }
 
 /** @param {State} state */
-function showIncident({ messages, failures, jobs, sends, overdue, suspended, modelCheck }) {
+function showIncident({ messages, failures, jobs, sends, overdue, suspended, modelCheck, node }) {
   const problems = [
     ...messageProblems(messages.groups, failures),
+    ...stuckProblems(node),
+    ...backlogProblems(messages.groups, node),
     ...jobProblems(jobs),
     ...sendProblems(sends),
     ...overdueProblems(overdue),

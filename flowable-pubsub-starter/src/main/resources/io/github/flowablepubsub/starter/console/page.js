@@ -241,7 +241,8 @@ export async function fill(target, response, render) {
   try {
     target.replaceChildren(...nodes(await render(await response)));
   } catch (error) {
-    target.replaceChildren(el("p", { class: "trouble" }, "Can't show this: ", errorText(error)));
+    const again = el("button", { click: () => dispatchEvent(new Event("inboxchange")) }, "Try again");
+    target.replaceChildren(el("div", { class: "failure", role: "alert" }, el("p", { class: "trouble" }, errorText(error)), again));
   }
   target.removeAttribute("aria-busy");
 }
@@ -251,7 +252,7 @@ export async function fill(target, response, render) {
  * @param {string} name
  */
 export function section(name) {
-  return el("section", { class: name, "aria-busy": "true" });
+  return el("section", { class: name, "aria-busy": "true" }, el("p", { class: "loading" }, "Loading…"));
 }
 
 /**

@@ -1,8 +1,8 @@
 /** The table of problems: how many, what, where, since when, and the action. A row unfolds into its members. */
 import { ago, count, el, fill, time } from "./page.js";
 
-/** Worst first: what only an operator can move, then what is retried, then what waits for something else. */
-const SEVERITIES = ["STOPPED", "FAILING", "STALLED"];
+/** Worst first: errors that affect every order of a model, then what only an operator can move, then what is retried, then what waits for something else. */
+const SEVERITIES = ["MODEL", "STOPPED", "FAILING", "STALLED"];
 const COLUMNS = ["Count", "What", "Where", "Since", "Action"];
 
 /** @param {Problem[]} problems */

@@ -1,7 +1,7 @@
 /** Outbound channels and their unsent events. */
 import { change, mainButton } from "./actions.js";
 import { get, session } from "./api.js";
-import { count, el, fill, orderLink, time } from "./page.js";
+import { advise, count, el, fill, orderLink, time } from "./page.js";
 
 const STATES = { PENDING: "Pending", FAILING: "Failing", DEAD_LETTERED: "Dead-lettered" };
 const LISTED = 200;
@@ -53,7 +53,7 @@ export function sendProblems(sends) {
         where: first ? [first.activityName ?? first.activity, channel] : [channel],
         since: first?.since,
         details: async () => showSends(failed, senderIn(sends)),
-        action: (total === 1 && first && retrySendButton(first)) || el("a", { href: "#/sends" }, "Show the events"),
+        action: (total === 1 && first && advise(retrySendButton(first))) || el("a", { href: "#/sends" }, "Show the events"),
       };
     });
 }
