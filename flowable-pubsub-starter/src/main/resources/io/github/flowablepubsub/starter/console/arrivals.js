@@ -70,9 +70,10 @@ export function missedMessage({ messages, entries, waiting, order }) {
     return undefined;
   }
   const activity = order.activity(miss.instance, miss.activity);
+  const retry = message.state === "PARKED" ? ", and retry the message" : "";
   const remedy = order.instance(miss.instance)?.ended
     ? "The instance has ended, so correct its result in your own systems. Keep the message until then."
-    : `To apply the message, move the instance back to “${activity}” in Flowable${message.state === "PARKED" ? ", and retry the message" : ""}.`;
+    : `If no step would run twice, move the instance back to “${activity}” in Flowable${retry}. Otherwise correct the order in your own systems.`;
   return {
     why: `The ${nameOf(message, order)} came before the wait ended, but was not delivered.`,
     next: ["It was published at ", time(message.publishedAt), `, and the wait at “${activity}” ended at `, time(miss.at), ". Check in the timeline what the order has done without it. ", remedy],

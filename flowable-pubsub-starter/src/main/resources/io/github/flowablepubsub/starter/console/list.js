@@ -30,7 +30,7 @@ export function messagesView(view, parameters) {
     return [
       el("h2", {}, onlyUnfinished ? (capped ? "At least " : "") + count(total, "message") : "Messages"),
       showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels), { channelTenant: "Channel tenant", correlationKey: "Key", withoutKey: "Without a key" }),
-      !filtered && session.mayWrite && messages.some((each) => each.retryableFiltered) &&
+      !filtered && session.mayWrite && messages.some((/** @type {Message} */ each) => each.retryableFiltered) &&
         el("p", {}, el("a", { href: address(PATH, { ...filter, state: "DISCARDED", reason: "FILTERED" }) }, "Choose filtered messages to retry")),
       messages.length === 0 ? el("p", {}, "No message matches.") : showMessages(messages, filter, total),
       showPages(PATH, filter, { after: parameters.after, next }, ["Newest", "Older"]),
