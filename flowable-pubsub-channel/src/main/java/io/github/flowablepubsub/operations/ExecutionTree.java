@@ -68,13 +68,13 @@ final class ExecutionTree {
     private static List<ExecutionEntity> executionsOf(ExecutionEntity token, List<ExecutionEntity> siblings) {
         List<ExecutionEntity> executions = new ArrayList<>(List.of(token));
         if (position(token) instanceof EventGateway gateway && !gateway.getId().equals(token.getActivityId())) {
-            long start = token.getStartTime().getTime();
+            long start = token.getStartTime().toInstant().toEpochMilli();
             for (SequenceFlow flow : gateway.getOutgoingFlows()) {
                 siblings.stream()
                         .filter(sibling -> flow.getTargetRef().equals(sibling.getActivityId()))
                         .filter(sibling -> !sibling.getActivityId().equals(token.getActivityId()))
                         .min(Comparator.comparingLong(
-                                sibling -> Math.abs(sibling.getStartTime().getTime() - start)))
+                                sibling -> Math.abs(sibling.getStartTime().toInstant().toEpochMilli() - start)))
                         .ifPresent(executions::add);
             }
         }

@@ -6,7 +6,7 @@ import java.util.List;
 record EnterMessage(ChannelSpec channel, Message message, int node) implements Step {
     @Override
     public void playOn(Driver driver) {
-        driver.operator(node).enter(channel, message);
+        driver.operator(node).enter(channel, message, message.name());
     }
 
     @Override

@@ -33,6 +33,9 @@ final class HistoryGenerator {
             if (dice.percent(channel.afterCorrelation() ? 35 : 80)) {
                 scripts.add(new ModelChanges(new Script(channel, dice)).some());
             }
+            if (!channel.afterCorrelation() && dice.percent(50)) {
+                scripts.add(WaitRepairs.script(new Script(channel, dice)));
+            }
             if (channel.hasSchema() && dice.percent(50)) {
                 scripts.add(SchemaOutage.script(new Script(channel, dice)));
             }

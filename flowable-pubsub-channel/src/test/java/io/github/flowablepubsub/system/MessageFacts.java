@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.system;
 
+import io.github.flowablepubsub.correlation.EnteredFor;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;
@@ -46,6 +47,7 @@ final class MessageFacts {
 
     private final List<Content> discardedContents = new ArrayList<>();
 
+    boolean hadDoubleToken;
     boolean parkedByOperator;
     boolean discardedByOperator;
     boolean deadLettered;
@@ -65,6 +67,11 @@ final class MessageFacts {
 
     boolean is(MessageState state, Reason reason) {
         return row != null && row.state() == state && row.reason() == reason;
+    }
+
+    /** Whether an operator entered it with the id of a draft, which was made for the first wait of its order. */
+    boolean wasDrafted() {
+        return EnteredFor.namedBy(id) != null;
     }
 
     boolean wasEdited() {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Pauses channels and repairs messages through one node. The journal learns only of what the node has confirmed. */
 final class Operator {
-    private static final String ACTOR = "operator";
-    private static final String WHY = "system test";
+    static final String ACTOR = "operator";
+    static final String WHY = "system test";
     private static final int TRIES = 3;
 
     private final Driver driver;
@@ -95,16 +95,16 @@ final class Operator {
     }
 
     /** Enters a message twice, as a double click does. */
-    void enter(ChannelSpec spec, Message message) {
+    void enter(ChannelSpec spec, Message message, String id) {
         Content content = message.content();
         ChannelFacts channel = journal.channel(spec);
         Supplier<RepairResult> click =
-                () -> inbox.enter(spec.id(), message.name(), content.bytes(), message.attributes(content), ACTOR, WHY);
+                () -> inbox.enter(spec.id(), id, content.bytes(), message.attributes(content), ACTOR, WHY);
         Instant before = Instant.now();
         RepairResult result = click.get();
         journal.note(result.getClass().getSimpleName());
         if (result instanceof RepairResult.Done) {
-            MessageFacts facts = new MessageFacts(channel, message, InboxMessage.ENTERED + message.name(), before);
+            MessageFacts facts = new MessageFacts(channel, message, InboxMessage.ENTERED + id, before);
             channel.messages.add(facts);
             if (click.get() instanceof RepairResult.Done) {
                 journal.report(facts.violation("was entered twice"));

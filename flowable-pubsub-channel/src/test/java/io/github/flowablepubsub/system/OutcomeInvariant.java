@@ -129,6 +129,7 @@ final class OutcomeInvariant {
                                 .toList());
                 checkAudience(message, deliveries);
                 checkUniqueStart(message, deliveries);
+                checkDrafted(message, deliveries);
                 checkReason(message);
                 MessageFacts same =
                         message.is(MessageState.DONE) ? deliveredContents.put(message.content.label(), message) : null;
@@ -178,6 +179,16 @@ final class OutcomeInvariant {
         }
     }
 
+    private void checkDrafted(MessageFacts message, List<DeliveryLedger.Entry> all) {
+        if (message.wasDrafted()
+                && all.stream()
+                        .filter(entry -> entry.key().equals(message.content.key()))
+                        .skip(1)
+                        .anyMatch(entry -> entry.messageId().equals(message.id))) {
+            journal.report(message.violation("answered a later wait than the one that it was entered for"));
+        }
+    }
+
     private void checkReason(MessageFacts message) {
         if (message.deadLettered && !mayBeNacked(message)) {
             journal.report(message.violation("was dead-lettered without a fault of its key"));
@@ -206,6 +217,10 @@ final class OutcomeInvariant {
         return reason != null
                 && switch (reason) {
                     case NO_MATCH -> !channel.discardsExpired(); // its time was checked when it was first seen
+                    case AMBIGUOUS -> message.hadDoubleToken;
+                    case SUBSCRIPTION_GONE ->
+                        message.wasDrafted()
+                                && message.predecessors().stream().anyMatch(real -> real.is(MessageState.DONE));
                     case PARKED_BY_OPERATOR -> message.parkedByOperator;
                     case UNREADABLE -> !message.content.readable();
                     case DUPLICATE_CONFLICT -> mayConflict(message) && !message.conflictAccepted;

@@ -1,0 +1,108 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.operations.DoubleToken;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RemovalResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** An operator repairs the wait of an order while its message is on the way. Each script has a key of its own. */
+final class WaitRepairs {
+
+    private WaitRepairs() {}
+
+    static List<Step> script(Script script) {
+        Dice dice = script.dice;
+        String key = dice.newKey();
+        Message real = script.message(key, "paid", Fault.NONE);
+        script.start(Receiver.BILLING, key);
+        if (dice.percent(40)) {
+            script.add(new EnterBeside(script.channel, real, script.message(key, "paid", Fault.NONE), dice.node()));
+            return script.steps();
+        }
+        script.add(new AddToken(script.channel, key, dice.node()));
+        script.publish(real);
+        if (dice.percent(70)) {
+            script.await(Pacing.Situation.NOTHING_OPEN);
+        }
+        script.add(new EndDoubleToken(script.channel, real, dice.percent(50), dice.node()));
+        script.publish(script.message(key, "paid", Fault.NONE));
+        return script.steps();
+    }
+
+    record AddToken(ChannelSpec channel, String key, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.cluster
+                    .node(node)
+                    .engine
+                    .getRuntimeService()
+                    .createChangeActivityStateBuilder()
+                    .processInstanceId(driver.instance(Receiver.BILLING, key))
+                    .moveSingleActivityIdToActivityIds("wait", List.of("start", "wait"))
+                    .changeState();
+        }
+    }
+
+    /** Delivers the message if it is parked, and then tries to remove each token. Exactly one must stay. */
+    record EndDoubleToken(ChannelSpec channel, Message message, boolean withDelivery, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            PubSubInboxService inbox = driver.cluster.node(node).pubsub.inbox();
+            String instance =
+                    driver.instance(Receiver.BILLING, message.content().key());
+            MessageFacts facts = driver.journal.facts(message);
+            facts.hadDoubleToken = true;
+            String receiver = inbox.doubleTokens(instance).get(0).execution();
+            if (facts.is(MessageState.PARKED)) {
+                InboxMessage.Seen seen = inbox.get(
+                                Objects.requireNonNull(facts.row).id())
+                        .orElseThrow()
+                        .seen();
+                driver.journal.note(String.valueOf(
+                        withDelivery
+                                ? inbox.deliverAndRemoveTokens(seen, receiver, Operator.ACTOR, Operator.WHY)
+                                : inbox.deliver(seen, receiver, Operator.ACTOR)));
+            }
+            for (DoubleToken token : inbox.doubleTokens(instance)) {
+                RemovalResult result = inbox.removeToken(instance, token.subscription(), Operator.ACTOR, Operator.WHY);
+                driver.journal.note(result.getClass().getSimpleName());
+            }
+            long waits = driver.cluster
+                    .node(node)
+                    .engine
+                    .getRuntimeService()
+                    .createEventSubscriptionQuery()
+                    .processInstanceId(instance)
+                    .count();
+            if (waits != 1) {
+                driver.journal.report(facts.violation("has an instance with " + waits + " tokens after their repair"));
+            }
+        }
+    }
+
+    /** Drafts a message for the order's first wait, and enters it just after the real one is published. */
+    record EnterBeside(ChannelSpec channel, Message real, Message entered, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            PubSubInboxService inbox = driver.cluster.node(node).pubsub.inbox();
+            String instance = driver.instance(Receiver.BILLING, real.content().key());
+            String wait = driver.cluster
+                    .node(node)
+                    .engine
+                    .getRuntimeService()
+                    .createEventSubscriptionQuery()
+                    .processInstanceId(instance)
+                    .singleResult()
+                    .getId();
+            String id = inbox.draft(instance, wait, channel.id(), Map.of())
+                    .orElseThrow()
+                    .id();
+            driver.publish(channel, real);
+            driver.operator(node).enter(channel, entered, id);
+        }
+    }
+}
