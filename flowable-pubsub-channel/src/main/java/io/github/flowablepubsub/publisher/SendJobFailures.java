@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.publisher;
 
+import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Causes;
 import java.time.Duration;
@@ -58,7 +59,8 @@ record SendJobFailures(
     }
 
     /**
-     * Returns for how long a failure is retried without using up the job's retries, because the database may be to blame.
+     * Returns for how long a failure is retried without using up the job's retries, because the database or another
+     * transaction may be to blame.
      * Zero leaves it to the job. In an outage that costs nothing either, because the failure cannot be recorded.
      */
     private Duration databaseRetryTime(@Nullable SendAttempt attempt, Throwable failure) {
@@ -68,8 +70,11 @@ record SendJobFailures(
         } else if (attempt == null || (inEngine && !attempt.sent)) {
             return SendJobRetries.NO_LIMIT; // the engine's own statement, before any step
         }
-        // These look the same after a failover as when the steps' changes cause them. Each retry publishes again.
-        boolean unclear = attempt.committing || (inEngine && DatabaseFailures.hasLostTransaction(failure));
+        // These look the same after a failover or a lost race as when the steps' changes cause them. Each retry
+        // publishes again.
+        boolean lost =
+                DatabaseFailures.hasLostTransaction(failure) || DatabaseFailures.kind(failure) == FailureKind.RACE;
+        boolean unclear = attempt.committing || (inEngine && lost);
         return attempt.published && unclear ? databaseTimeout : Duration.ZERO;
     }
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Causes;
@@ -158,7 +159,10 @@ final class SendJobRetries implements FailedJobCommandFactory {
         moveToTimer(job, failing, now, keepsError ? exception : null);
         String howLong =
                 unlimited ? "without limit" : "until " + failing.since().plus(limit);
-        warn(DATABASE, job, howLong + ", because the database failed", DatabaseFailures.summary(exception));
+        String cause = DatabaseFailures.kind(exception) == FailureKind.RACE
+                ? "it conflicted with another transaction"
+                : "the database failed";
+        warn(DATABASE, job, howLong + ", because " + cause, DatabaseFailures.summary(exception));
         return true;
     }
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -55,6 +56,7 @@ class SendJobFailureTest {
     private static final String DELETE_JOB = "delete from act_ru_job";
     private static final Interceptor NO_FAULT = call -> {};
     private static final AtomicInteger NAMES = new AtomicInteger();
+    private static final AtomicInteger RACES = new AtomicInteger();
 
     private static final BillingLab.Gate CALLBACK = new BillingLab.Gate();
 
@@ -82,6 +84,15 @@ class SendJobFailureTest {
         JavaDelegate timeOut = execution -> {
             throw new IllegalStateException(new SQLException("statement timeout", "57014"));
         };
+        JavaDelegate conflict = execution -> {
+            throw new FlowableOptimisticLockingException("the step's own conflict");
+        };
+        // Another transaction changes the execution that the job has loaded.
+        JavaDelegate race = execution -> {
+            if (RACES.getAndDecrement() > 0) {
+                database.update("update ACT_RU_EXECUTION set REV_ = REV_ + 1 where ID_ = '" + execution.getId() + "'");
+            }
+        };
         node = Node.start(database, Node.settings(pubSub.server.endpoint()), engine -> {
             engine.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> fault.on(call)));
             engine.setIdGenerator(new StrongUuidGenerator());
@@ -94,6 +105,10 @@ class SendJobFailureTest {
                     reject,
                     "timeOut",
                     timeOut,
+                    "conflict",
+                    conflict,
+                    "race",
+                    race,
                     "idleTimeout",
                     new IdleTimeout()));
         });
@@ -246,6 +261,10 @@ class SendJobFailureTest {
             }
         };
         String instance = startOrder();
+        assertUsesUpARetryAfterThePatience(instance);
+    }
+
+    private static void assertUsesUpARetryAfterThePatience(String instance) {
         assertThat(failedJob(instance).getRetries()).isEqualTo(3);
 
         Clock clock = node.engine.getProcessEngineConfiguration().getClock();
@@ -255,6 +274,33 @@ class SendJobFailureTest {
         } finally {
             clock.reset();
         }
+    }
+
+    @Test
+    void racesThatAreLostAfterThePublishUseUpNoRetry() {
+        deploy("{}", send("first"), Models.service("bill", "race"));
+        RACES.set(3);
+
+        String instance = startOrder();
+
+        assertThat(failedJob(instance).getRetries()).isEqualTo(3);
+        awaitEnd(instance);
+        assertThat(pubSub.server.published(name)).hasSize(4);
+    }
+
+    @Test
+    void aStepThatAlwaysMakesItsJobLoseARaceUsesUpARetryAfterThePatience() {
+        deploy("{}", send("first"), Models.service("bill", "race"));
+        RACES.set(Integer.MAX_VALUE);
+
+        assertUsesUpARetryAfterThePatience(startOrder());
+    }
+
+    @Test
+    void aConflictThatAStepThrowsUsesUpARetry() {
+        deploy("{}", send("first"), Models.service("bill", "conflict"));
+
+        assertThat(failedJob(startOrder()).getRetries()).isEqualTo(2);
     }
 
     @Test
