@@ -207,17 +207,17 @@ class StoreThenAckTest {
         node().close();
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(25));
         node = null;
-        long stored = inbox.count("select count(*) from FLW_PUBSUB_INBOX");
-        Lab.eventually(
-                "stored is acked, no more and no less", () -> server.stats(SUB).acks() == stored);
-        assertThat(server.unacked(SUB)).isEqualTo(2000 - Math.toIntExact(stored));
+        // Google's client may drop acks at a stop, so a stored message may come again.
+        assertThat(server.stats(SUB).acks())
+                .as("acks, each of which needs a row")
+                .isLessThanOrEqualTo(inbox.count("select count(*) from FLW_PUBSUB_INBOX"));
         // What was on the wire when the stream ended was seen by nobody: the service waits for its deadline.
         server.expireLeases(SUB);
         restart();
         awaitStoredOnce(ids);
         Lab.eventually("each once", () -> tasks() == 50);
-        assertThat(inbox.rows("DUPLICATES_ > 0"))
-                .as("nothing was redelivered that was stored")
-                .isEmpty();
+        assertThat(inbox.rows("STATE_ = 'DONE'"))
+                .extracting(InboxTable.Row::messageId)
+                .containsExactlyInAnyOrderElementsOf(ids.subList(0, 50));
     }
 }
