@@ -1,11 +1,16 @@
 package io.github.flowablepubsub.correlation;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
-/** Follows call activities, process tasks and case tasks from an instance up to its topmost caller. */
+/**
+ * Follows call activities, process tasks and case tasks from an instance up to its topmost caller, once for each
+ * instance. Confined to one thread.
+ */
 final class Callers {
 
     // Flowable's callback types. Their class is missing without a CMMN engine.
@@ -17,6 +22,7 @@ final class Callers {
     record Callback(@Nullable String type, @Nullable String id) {}
 
     private final Receivers receivers;
+    private final Map<String, String> known = new HashMap<>();
 
     Callers(Receivers receivers) {
         this.receivers = receivers;
@@ -24,10 +30,15 @@ final class Callers {
 
     /** Returns the id of the topmost caller of a waiting receiver's instance, or else that of the instance itself. */
     String topmost(EventSubscription receiver) {
-        String instance = Objects.requireNonNull(Receivers.instance(receiver));
-        return Receivers.isCase(receiver)
-                ? ofCase(instance)
-                : Objects.requireNonNullElse(ofExecution(receivers.waitingExecution(receiver)), instance);
+        return known.computeIfAbsent(
+                Objects.requireNonNull(Receivers.instance(receiver)),
+                instance -> Receivers.isCase(receiver) ? ofCase(instance) : ofProcess(instance, receiver));
+    }
+
+    private String ofProcess(String instance, EventSubscription receiver) {
+        ExecutionEntity waiting = receivers.waitingExecution(receiver); // null if it has ended since the search
+        return Objects.requireNonNullElse(
+                ofExecution(waiting == null ? receivers.findExecution(instance) : waiting), instance);
     }
 
     private String ofCase(String caseInstance) {

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public class Correlator {
 
-    /** How often a search is repeated under new locks. Instances may keep subscribing to a broadcast meanwhile. */
+    /** How often a search is repeated under new locks. The receivers may keep changing meanwhile. */
     private static final int MAX_REPEATS = 2;
 
     private final InstanceTurns turns = new InstanceTurns();
@@ -120,9 +120,9 @@ public class Correlator {
             PendingMessage pending, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
         RegisteredChannel channel = pending.parsed().channel();
         Incoming message = pending.parsed().incoming();
+        Supplier<Found> search = searchAndLock(pending, locks);
         return traced(channel, message, () -> {
-            locks.beginSearch(message);
-            Found found = underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
+            Found found = search.get();
             if (!isNext.getAsBoolean()) {
                 return new Outcome.NotNext();
             }
@@ -145,7 +145,25 @@ public class Correlator {
         });
     }
 
-    /** Traces a delivery. Stepping aside for another one is not an error of its span. */
+    /**
+     * Finds and locks the receivers before the span begins, so that a message that steps aside leaves no span. The result
+     * throws any other failure of the search, which belongs in the span.
+     */
+    private Supplier<Found> searchAndLock(PendingMessage pending, InstanceLocks locks) {
+        try {
+            locks.beginSearch(pending.parsed().incoming());
+            Found found = underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
+            return () -> found;
+        } catch (InstanceBusyException e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            return () -> {
+                throw e;
+            };
+        }
+    }
+
+    /** Traces a delivery. It may still step aside after its claim check, which is not an error of its span. */
     private Outcome traced(RegisteredChannel channel, Incoming message, Supplier<Outcome> delivery) {
         List<InstanceBusyException> busy = new ArrayList<>();
         Outcome outcome = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
@@ -226,11 +244,7 @@ public class Correlator {
             @Nullable OffsetDateTime waitingSince,
             @Nullable InstanceLocks locks) {
         if (reading instanceof ReadResult.Events events) {
-            Found found = find(
-                    events.events(),
-                    channel.config(),
-                    waitingSince,
-                    events.events().size() == 1 ? locks : null);
+            Found found = find(events.events(), channel.config(), waitingSince, locks);
             Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
@@ -249,15 +263,16 @@ public class Correlator {
             @Nullable InstanceLocks locks) {
         List<Delivery> deliveries = new ArrayList<>();
         List<Route> unclaimed = new ArrayList<>();
+        InstanceLocks ofOnlyEvent = events.size() == 1 ? locks : null;
         for (EventInstance event : events) {
-            Route route = route(event, channel, locks == null ? null : locks.onlyInstance());
+            Route route = route(event, channel, ofOnlyEvent == null ? null : ofOnlyEvent.onlyInstance());
             String obstacle = route.obstacle();
             if (obstacle != null) {
                 return new Found(Outcome.undelivered(Reason.UNREADABLE, obstacle));
             }
             List<EventSubscription> matches = route.find();
-            if (locks != null) {
-                locks.lockEarly(matches);
+            if (ofOnlyEvent != null) {
+                ofOnlyEvent.lockEarly(matches);
             }
             if (matches.isEmpty() && appConsumers().isEmpty()) {
                 return new Found(route.noMatch());
@@ -269,8 +284,11 @@ public class Correlator {
             if (!choice.ambiguous().isEmpty()) {
                 return new Found(Outcome.undelivered(Reason.AMBIGUOUS, choice.describe(receivers::details)));
             }
-            choice.withoutSkipped(policy, waitingSince, receivers::isSuspended)
-                    .forEach(to -> deliveries.add(new Delivery(route, to)));
+            List<EventSubscription> chosen = choice.withoutSkipped(policy, waitingSince, receivers::isSuspended);
+            if (locks != null && policy.cardinality() == ChannelPolicy.Cardinality.ALL) {
+                chosen = locks.audience().withoutNewcomers(event, chosen);
+            }
+            chosen.forEach(to -> deliveries.add(new Delivery(route, to)));
         }
         for (Delivery delivery : deliveries) {
             if (receivers.isSuspended(delivery.to())) {

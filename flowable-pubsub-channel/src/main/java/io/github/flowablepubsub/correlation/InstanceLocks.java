@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class InstanceLocks implements AutoCloseable {
 
     private final InstanceTurns turns;
-    private final Receivers receivers;
+    private final Callers callers;
+    private final Audience audience;
     private final boolean patient;
 
     private final Set<String> locked = new HashSet<>();
@@ -43,12 +44,23 @@ public final class InstanceLocks implements AutoCloseable {
     private boolean searchOutdated;
 
     private boolean lockedOnOtherNode;
+    private boolean firstInLine;
     private String messageId = "";
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
         this.turns = turns;
-        this.receivers = receivers;
+        this.callers = new Callers(receivers);
+        this.audience = new Audience(callers);
         this.patient = patient;
+    }
+
+    /** Notes that the message has stepped aside before, and is now its channel's oldest waiter for that instance. */
+    public void markFirstInLine() {
+        firstInLine = true;
+    }
+
+    Audience audience() {
+        return audience;
     }
 
     /** Marks the start of the search for receivers. A lock may discard the entities that were loaded since. */
@@ -83,7 +95,7 @@ public final class InstanceLocks implements AutoCloseable {
      * @throws InstanceBusyException if another delivery runs in one of them
      */
     boolean cover(List<EventSubscription> chosen) {
-        Callers callers = new Callers(receivers);
+
         SortedSet<String> roots = new TreeSet<>();
         for (EventSubscription receiver : chosen) {
             String instance = Receivers.instance(receiver);
@@ -119,7 +131,11 @@ public final class InstanceLocks implements AutoCloseable {
         } else if (instances.size() == 1) {
             return patient ? Patience.SHORT : Patience.NONE;
         }
-        // Without waiting, a message for several instances might never find all of them free.
+        // Without waiting, a message for several instances might never find all of them free. But if each such message
+        // waited, those that share a busy instance would take all workers.
+        if (!firstInLine && !patient) {
+            return Patience.NONE;
+        }
         return turns.hasWaitedInVain(messageId) ? Patience.LONG : Patience.SHORT;
     }
 

@@ -75,11 +75,14 @@ final class DeliveryAttempt {
     /** The id of the activity at which the process failed; null if unknown. */
     private @Nullable String failedAt;
 
-    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory) {
+    DeliveryAttempt(DeliveryContext context, RegisteredChannel channel, BodyReservation memory, boolean firstInLine) {
         this.instances = context.correlator().newLocks(false);
         this.context = context;
         this.channel = channel;
         this.memory = memory;
+        if (firstInLine) {
+            instances.markFirstInLine();
+        }
     }
 
     /**
@@ -197,7 +200,7 @@ final class DeliveryAttempt {
     /** Blames the application for the failures from here on. */
     void callApplication() {
         if (phase != Phase.DELIVERING && claimed != null) {
-            claimed.running().restartTimeout();
+            claimed.running().beginSteps();
         }
         phase = Phase.DELIVERING;
     }

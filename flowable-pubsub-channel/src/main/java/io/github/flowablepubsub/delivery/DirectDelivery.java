@@ -112,7 +112,7 @@ public final class DirectDelivery {
      *
      * @param stopped whether the consumer has stopped; checked after the wait for a connection, which may be long
      */
-    public Result deliver(NewMessage message, BooleanSupplier stopped) {
+    public Result deliver(NewMessage message, Waiter waiter, BooleanSupplier stopped) {
         try {
             capacity.acquireConnection(message.channel());
         } catch (InterruptedException e) {
@@ -121,7 +121,7 @@ public final class DirectDelivery {
         }
         // The caller has reserved memory for the message's own body. This reservation is for older rows of its key.
         try (BodyReservation memory = new BodyReservation(capacity.delivering(), message.channel(), () -> {})) {
-            return retryBriefly(message, memory, stopped);
+            return retryBriefly(message, waiter, memory, stopped);
         } finally {
             capacity.releaseConnection(message.channel());
         }
@@ -143,12 +143,12 @@ public final class DirectDelivery {
     }
 
     /** Retries a message that is held back for a moment, because another delivery of its key is often brief. */
-    private Result retryBriefly(NewMessage message, BodyReservation memory, BooleanSupplier stopped) {
+    private Result retryBriefly(NewMessage message, Waiter waiter, BodyReservation memory, BooleanSupplier stopped) {
         long end = System.nanoTime() + RETRY_FOR.toNanos();
         while (!stopped.getAsBoolean()) {
             Result result = context.channels()
                     .find(message.channel())
-                    .map(channel -> retryRaces(message, channel, memory))
+                    .map(channel -> retryRaces(message, waiter, channel, memory))
                     .orElseGet(Stopped::new);
             boolean heldBack = result instanceof Rejected rejected && rejected.reason() == Reason.HELD_BACK;
             if (!heldBack || System.nanoTime() - end > 0) {
@@ -160,10 +160,10 @@ public final class DirectDelivery {
     }
 
     /** Makes an attempt, and further ones at once if it loses a race. */
-    private Result retryRaces(NewMessage message, RegisteredChannel channel, BodyReservation memory) {
+    private Result retryRaces(NewMessage message, Waiter waiter, RegisteredChannel channel, BodyReservation memory) {
         Lane needed = message.lane();
         for (int tries = 1; ; tries++) {
-            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory);
+            DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory, instanceWaits.isFirst(waiter));
             try {
                 createLockRow(needed);
                 // The row is not committed while the attempt runs, so it is never marked.

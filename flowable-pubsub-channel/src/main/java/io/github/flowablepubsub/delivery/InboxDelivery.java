@@ -62,7 +62,7 @@ public final class InboxDelivery {
          * The lane made no progress, for example because it is locked, or its message is not due or waits for memory.
          */
         UNCHANGED,
-        /** A row of the lane was changed. */
+        /** A row of the lane was changed, or the lane began to wait for its instance. Both make room in the sweep's page. */
         PROGRESS
     }
 
@@ -116,14 +116,15 @@ public final class InboxDelivery {
         try {
             next = context.channels()
                     .find(lane.channel())
-                    .map(channel -> makeAttempts(new LaneVisit(channel, lane, memory, mark)))
+                    .map(channel ->
+                            makeAttempts(new LaneVisit(channel, lane, memory, mark, instanceWaits.isFirst(lane))))
                     .orElse(Next.IDLE); // left to a node that knows the channel
         } catch (BodyReservation.NotGrantedException e) {
             waitsForMemory = true;
             next = Next.IDLE;
         } catch (InstanceBusyException e) {
             busy = e;
-            next = Next.IDLE;
+            next = instanceWaits.contains(lane) ? Next.IDLE : Next.IDLE.afterProgress();
         } finally {
             instanceWaits.tried(lane, busy);
             if (waitsForMemory) {

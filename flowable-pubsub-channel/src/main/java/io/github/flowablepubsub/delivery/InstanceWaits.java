@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.InstanceBusyException;
 import io.github.flowablepubsub.correlation.InstanceTurns;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.support.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class InstanceWaits<T> {
 
-    /** The pause between two tries for an instance that another node has. */
-    private static final Duration POLL = Duration.ofMillis(250);
+    /** The pauses between the tries for an instance that another node has. */
+    private static final Backoff POLL = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
 
     private final InstanceTurns turns;
     private final Function<T, ChannelId> channelOf;
@@ -36,6 +38,9 @@ public final class InstanceWaits<T> {
     private final Table<String, ChannelId, Set<T>> queues = HashBasedTable.create();
 
     private final Map<T, String> awaited = new HashMap<>();
+
+    /** Since when another node has had each instance, without a waiter of this node getting its turn. */
+    private final Map<String, Stopwatch> polled = new HashMap<>();
 
     private InstanceWaits(InstanceTurns turns, Function<T, ChannelId> channelOf, BiConsumer<T, Duration> retry) {
         this.turns = turns;
@@ -66,6 +71,7 @@ public final class InstanceWaits<T> {
         if (before != null && (busy == null || !before.equals(busy.instance()))) {
             queues.row(before)
                     .computeIfPresent(channel, (any, queue) -> queue.remove(waiter) && queue.isEmpty() ? null : queue);
+            polled.remove(before);
             retryFirst(before, false);
         }
         if (busy != null) {
@@ -78,11 +84,27 @@ public final class InstanceWaits<T> {
 
     private synchronized void retryFirst(String instance, boolean onOtherNode) {
         if (queues.containsRow(instance) && !turns.isTaken(instance)) {
-            Duration delay = onOtherNode ? POLL : Duration.ZERO;
+            Duration delay = onOtherNode ? nextPoll(instance) : Duration.ZERO;
             queues.row(instance)
                     .values()
                     .forEach(queue -> retry.accept(queue.iterator().next(), delay));
         }
+    }
+
+    private Duration nextPoll(String instance) {
+        return POLL.delayAfter(polled.computeIfAbsent(instance, any -> Stopwatch.createStarted())
+                .elapsed());
+    }
+
+    /** Returns whether this is its channel's oldest waiter for an instance. */
+    synchronized boolean isFirst(T waiter) {
+        Set<T> queue = queues.get(awaited.get(waiter), channelOf.apply(waiter));
+        return queue != null && queue.iterator().next().equals(waiter);
+    }
+
+    /** Returns the id of the instance that the waiter waits for; null if it does not wait. */
+    public synchronized @Nullable String instanceOf(T waiter) {
+        return awaited.get(waiter);
     }
 
     public synchronized boolean contains(T waiter) {
@@ -92,5 +114,6 @@ public final class InstanceWaits<T> {
     public synchronized void clear() {
         queues.clear();
         awaited.clear();
+        polled.clear();
     }
 }

@@ -4,11 +4,15 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.store.InboxSession;
 
-/** What the transactions of one visit to a lane share. */
-record LaneVisit(RegisteredChannel channel, Lane lane, BodyReservation memory, InWorkMark mark) {
+/**
+ * What the transactions of one visit to a lane share.
+ *
+ * @param firstInLine whether the lane is the first of those that wait for an instance
+ */
+record LaneVisit(RegisteredChannel channel, Lane lane, BodyReservation memory, InWorkMark mark, boolean firstInLine) {
 
     DeliveryAttempt newAttempt(DeliveryContext context) {
-        return new DeliveryAttempt(context, channel, memory);
+        return new DeliveryAttempt(context, channel, memory, firstInLine);
     }
 
     /** Locks the lane, and removes the mark of an earlier attempt. Returns false if another transaction has the lane. */

@@ -94,7 +94,7 @@ public final class RunningDeliveries {
     }
 
     /**
-     * Marks the rows of long deliveries as {@code IN_WORK}. If a process step crashes its node, for example by using
+     * Marks the rows whose steps run long as {@code IN_WORK}. If a process step crashes its node, for example by using
      * all memory, the next node finds the mark and counts a failure. Without the mark, the message would crash one node
      * after another. Call it once a second.
      */
@@ -150,6 +150,7 @@ public final class RunningDeliveries {
         private volatile boolean stuck;
         private volatile @Nullable String activity;
         private boolean inProcess;
+        private boolean inSteps;
         private boolean timedOut;
         private boolean markTried;
         private boolean marked;
@@ -179,8 +180,12 @@ public final class RunningDeliveries {
             }
         }
 
-        /** Gives the steps the whole timeout, however long the delivery has waited for their instances. */
-        void restartTimeout() {
+        /**
+         * Notes that the application is called now. The wait for its instances counts neither towards the timeout nor towards
+         * the {@code IN_WORK} mark.
+         */
+        synchronized void beginSteps() {
+            inSteps = true;
             timeoutFrom = System.nanoTime();
         }
 
@@ -209,7 +214,7 @@ public final class RunningDeliveries {
         }
 
         private synchronized boolean needsMark() {
-            return !markTried && exceeds(MARK_AFTER);
+            return inSteps && !markTried && System.nanoTime() - timeoutFrom > MARK_AFTER.toNanos();
         }
 
         /**

@@ -183,6 +183,7 @@ final class Components {
                 new TokenRepair(transactions, delivery.correlator(), instances, delivery.failures()),
                 paused,
                 instances,
+                relay::awaitedInstance,
                 modelCheck);
         monitor = new InstanceMonitor(transactions, channels, events);
         table = new TableState(transactions, inbox::inboundChannels, TableState.PERIOD, scheduler);

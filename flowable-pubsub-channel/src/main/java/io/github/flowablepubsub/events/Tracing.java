@@ -23,9 +23,9 @@ public interface Tracing {
     };
 
     /**
-     * Traces one delivery attempt, which finds and triggers the receivers of a message. It runs inside the transaction
-     * of the delivery; the commit follows later. A span that is current during the work is also current in the process
-     * steps that the message triggers.
+     * Traces one delivery attempt. The work begins once the receivers have been searched for and their instances locked, so
+     * a message that waits for a busy instance is not traced. It runs inside the transaction of the delivery; the commit
+     * follows later. A span that is current during the work is also current in the process steps that the message triggers.
      *
      * @param attributes the Pub/Sub attributes, including the publisher's trace context
      * @param work the delivery attempt; run it exactly once, on the calling thread, and let its exceptions propagate

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxSession;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param channel null when this node does not know it
  * @param blocking the older message that goes first
+ * @param busyInstance the id of the instance for which the message's lane waits on this node
  * @param started definitions of which each message of this event starts an instance
  * @param entry records that an operator entered this message
  * @param enteredInstead records that an operator entered a message in place of this one
@@ -34,6 +37,7 @@ record Explanation(
         InboxMessage message,
         @Nullable RegisteredChannel channel,
         @Nullable InboxMessage blocking,
+        @Nullable String busyInstance,
         List<String> started,
         boolean paused,
         @Nullable AuditEntry entry,
@@ -42,7 +46,8 @@ record Explanation(
     /** How long a message may be due before the relay is suspected. Several sweeps fit into this time. */
     private static final Duration USUAL_DELAY = Duration.ofMinutes(1);
 
-    static Optional<Explanation> read(InboxSession session, ChannelRegistry channels, long id) {
+    static Optional<Explanation> read(
+            InboxSession session, ChannelRegistry channels, Function<Lane, Optional<String>> awaitedInstance, long id) {
         InboxMessage message = session.operators().message(id);
         if (message == null) {
             return Optional.empty();
@@ -59,6 +64,7 @@ record Explanation(
                 message,
                 channel,
                 blocker == null ? null : session.operators().message(blocker),
+                awaitedInstance.apply(message.lane()).orElse(null),
                 session.engine().startedBy(message),
                 session.actions().pauses().stream()
                         .anyMatch(pause -> pause.channelId().equals(message.channel())),
@@ -131,9 +137,9 @@ record Explanation(
         }
         if (blocking != null) {
             return new Diagnosis(
-                    "It is behind row " + blocking.id() + " (message " + blocking.messageId() + ", event "
-                            + quoted(blocking.eventKey()) + ") of the same key, which is older and is "
-                            + word(blocking.state()) + reasonOf(blocking) + ".",
+                    "An older message " + quoted(blocking.eventKey()) + " of the same key goes first, and is "
+                            + word(blocking.state()) + reasonOf(blocking) + ". That is row " + blocking.id()
+                            + " (message " + blocking.messageId() + ").",
                     "Resolve that message first.",
                     blocking.id());
         }
@@ -157,14 +163,21 @@ record Explanation(
             return because(
                     "It is being delivered, and a process step is still running.",
                     "Wait. If its node has died, another one takes over.");
+        } else if (busyInstance != null) {
+            return because(
+                    "Its instance is busy with other messages. It waits for its turn in instance "
+                            + quoted(busyInstance) + ", which includes the processes and cases that it calls.",
+                    "It is delivered after them. If that takes long, look for a slow step there, and mark it flowable:async.");
         } else if (message.nextAttempt() == null) {
             return released();
         } else if (next.plus(USUAL_DELAY).isAfter(message.now())) {
-            return because("It is queued for delivery.", "There is nothing to do.");
+            return because(
+                    "It is queued for delivery.", "It is delivered as soon as a worker and its instance are free.");
         }
         return because(
                 "It has been due since " + next + ".",
-                "Check in the application's health that a node runs the relay, and whether it has a backlog.");
+                "Check in the application's health that a node runs the relay, and whether it has a backlog."
+                        + " If its instance is busy, the nodes that run the relay name that instance here.");
     }
 
     private Diagnosis released() {
@@ -176,7 +189,8 @@ record Explanation(
             return released();
         } else if (is(Reason.SUSPENDED)) {
             return because(
-                    message.error() == null ? "Its receiver is suspended." : Texts.printable(message.error()) + ".",
+                    "Its receiver is suspended."
+                            + (message.error() == null ? "" : " " + Texts.printable(message.error()) + "."),
                     "Activate the receiver, or delete it if it is retired. The message does not expire meanwhile.");
         } else if (is(Reason.NO_MATCH) && message.expiresAt() == null) {
             // Only a reply whose request is unsent waits without a time to live.
@@ -215,7 +229,7 @@ record Explanation(
         boolean done = message.state() == MessageState.DONE;
         String cause = "It was " + word(message.state()) + " at " + message.finishedAt() + "."
                 + (message.cleared() ? " Its body was cleared." : "");
-        String next = "There is nothing to do.";
+        String next = done ? "It is not delivered again." : "It will not be delivered.";
         if (done && !started.isEmpty()) {
             next += " Each message of event " + quoted(message.eventKey()) + " starts " + String.join(" and ", started)
                     + ". If an instance still waits for this message, that start consumed it: publish it again, and let the start have an event of its own.";

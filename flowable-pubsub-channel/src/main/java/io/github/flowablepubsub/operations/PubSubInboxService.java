@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.inbox.WaitingInstance;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,7 @@ public final class PubSubInboxService {
     private final TokenRepair tokens;
     private final ChannelControl control;
     private final InstanceQueries instances;
+    private final Function<Lane, Optional<String>> awaitedInstance;
     private final ModelCheck modelCheck;
 
     /** Creates the service. Not API: applications get it from {@code PubSubRuntime.inbox()}. */
@@ -87,6 +90,7 @@ public final class PubSubInboxService {
             TokenRepair tokens,
             PausedChannels paused,
             InstanceQueries instances,
+            Function<Lane, Optional<String>> awaitedInstance,
             ModelCheck modelCheck) {
         this.transactions = transactions;
         this.channels = channels;
@@ -97,6 +101,7 @@ public final class PubSubInboxService {
         this.tokens = tokens;
         this.control = new ChannelControl(transactions, channels, paused);
         this.instances = instances;
+        this.awaitedInstance = awaitedInstance;
         this.modelCheck = modelCheck;
     }
 
@@ -254,7 +259,7 @@ public final class PubSubInboxService {
     }
 
     private Optional<Explanation> explanation(long id) {
-        return transactions.call(session -> Explanation.read(session, channels, id));
+        return transactions.call(session -> Explanation.read(session, channels, awaitedInstance, id));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.relay;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.delivery.InboxDelivery;
@@ -28,11 +29,10 @@ final class LaneQueue {
 
     private enum Status {
         QUEUED,
-        RUNNING,
-        RUNNING_AND_OFFERED
+        RUNNING
     }
 
-    private record Delayed(Lane lane, long dueNanos) {}
+    private record Delayed(Lane lane, Priority priority, long dueNanos) {}
 
     /** Decides whether a channel may have one more worker. Called under the queue's lock. */
     interface Admission {
@@ -71,6 +71,10 @@ final class LaneQueue {
 
     private int readyCount;
     private final Map<Lane, Status> statuses = new HashMap<>();
+
+    /** The lanes that were offered during their visit, with the priority of their next one. */
+    private final Map<Lane, Priority> offeredAgain = new HashMap<>();
+
     private final PriorityQueue<Delayed> delayed =
             new PriorityQueue<>((a, b) -> Long.signum(a.dueNanos() - b.dueNanos()));
     private final Map<Lane, Long> delays = new HashMap<>();
@@ -110,7 +114,7 @@ final class LaneQueue {
             others.add(lane, priority);
             notifyAll();
         } else if (status == Status.RUNNING) {
-            statuses.put(lane, Status.RUNNING_AND_OFFERED);
+            offeredAgain.put(lane, Comparators.min(priority, offeredAgain.getOrDefault(lane, Priority.FRESH)));
         }
         return queued;
     }
@@ -123,12 +127,16 @@ final class LaneQueue {
     }
 
     /** Offers a lane after a delay. If a lane is offered with several delays, the earliest applies. */
-    synchronized void offerAfter(Lane lane, Duration delay) {
+    void offerAfter(Lane lane, Duration delay) {
+        offerAfter(lane, delay, Priority.BACKLOG);
+    }
+
+    synchronized void offerAfter(Lane lane, Duration delay, Priority priority) {
         long due = System.nanoTime() + delay.toNanos();
         Long known = delays.get(lane);
         if (!closed && delays.size() < capacity && (known == null || due - known < 0)) {
             delays.put(lane, due);
-            delayed.add(new Delayed(lane, due));
+            delayed.add(new Delayed(lane, priority, due));
             notifyAll();
         }
     }
@@ -185,7 +193,7 @@ final class LaneQueue {
     private boolean isBulk(ChannelId channel, ReadyLanes lanes) {
         Priority next = lanes.next();
         return next == Priority.EXPIRY
-                || (next == Priority.BACKLOG && !lanes.hasFresh() && emptyInARow.count(channel) > STALE_AFTER);
+                || (next == Priority.BACKLOG && !lanes.hasFreshOrResumed() && emptyInARow.count(channel) > STALE_AFTER);
     }
 
     /**
@@ -235,7 +243,7 @@ final class LaneQueue {
             }
             delayed.remove();
             if (delays.remove(next.lane(), next.dueNanos())) {
-                offer(next.lane(), Priority.BACKLOG);
+                offer(next.lane(), next.priority());
             }
         }
     }
@@ -251,9 +259,10 @@ final class LaneQueue {
         if (wasBulk) {
             bulkLane = null;
         }
-        boolean offered = statuses.remove(lane) == Status.RUNNING_AND_OFFERED;
-        if (!closed && (offered || (next != null && next.isZero()))) {
-            enqueue(lane, wasBulk && !offered ? Priority.BACKLOG : Priority.FRESH);
+        statuses.remove(lane);
+        Priority offered = offeredAgain.remove(lane);
+        if (!closed && (offered != null || (next != null && next.isZero()))) {
+            enqueue(lane, Objects.requireNonNullElse(offered, wasBulk ? Priority.BACKLOG : Priority.FRESH));
         } else if (next != null) {
             offerAfter(lane, next);
         }

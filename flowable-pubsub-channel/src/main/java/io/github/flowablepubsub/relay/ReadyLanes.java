@@ -12,6 +12,11 @@ final class ReadyLanes {
     enum Priority {
         /** The lane's memory request was granted, and that memory is idle until a worker takes the lane. */
         GRANTED,
+        /**
+         * The lane has stepped aside for a busy instance, and its turn has come. It has already queued once, and the instance's
+         * other lanes wait behind it. Such lanes get every second turn, so that a large batch does not starve other orders.
+         */
+        RESUMED,
         /** A message has just arrived, or was woken. */
         FRESH,
         /** A sweep found the lane in the inbox table, or its message is to be retried. */
@@ -28,6 +33,7 @@ final class ReadyLanes {
 
     private final Map<Priority, Set<Lane>> byPriority = new EnumMap<>(Priority.class);
     private int freshInARow;
+    private boolean resumedLast;
 
     /** Adds a lane, or raises its priority. */
     void add(Lane lane, Priority priority) {
@@ -46,6 +52,11 @@ final class ReadyLanes {
         if (!of(Priority.GRANTED).isEmpty()) {
             return Priority.GRANTED;
         }
+        boolean othersReady =
+                !of(Priority.FRESH).isEmpty() || !of(Priority.BACKLOG).isEmpty();
+        if (!of(Priority.RESUMED).isEmpty() && !(resumedLast && othersReady)) {
+            return Priority.RESUMED;
+        }
         if (!of(Priority.BACKLOG).isEmpty() && (of(Priority.FRESH).isEmpty() || freshInARow >= FRESH_IN_A_ROW)) {
             return Priority.BACKLOG;
         }
@@ -54,7 +65,10 @@ final class ReadyLanes {
 
     Lane remove() {
         Priority priority = next();
-        freshInARow = priority == Priority.FRESH && !of(Priority.BACKLOG).isEmpty() ? freshInARow + 1 : 0;
+        resumedLast = priority == Priority.RESUMED;
+        if (!resumedLast) {
+            freshInARow = priority == Priority.FRESH && !of(Priority.BACKLOG).isEmpty() ? freshInARow + 1 : 0;
+        }
         Lane lane = of(priority).iterator().next();
         of(priority).remove(lane);
         return lane;
@@ -69,12 +83,13 @@ final class ReadyLanes {
         }
     }
 
-    boolean hasFresh() {
-        return !of(Priority.FRESH).isEmpty();
+    boolean hasFreshOrResumed() {
+        return !of(Priority.FRESH).isEmpty() || !of(Priority.RESUMED).isEmpty();
     }
 
     int size() {
         return of(Priority.GRANTED).size()
+                + of(Priority.RESUMED).size()
                 + of(Priority.FRESH).size()
                 + of(Priority.BACKLOG).size()
                 + of(Priority.EXPIRY).size();

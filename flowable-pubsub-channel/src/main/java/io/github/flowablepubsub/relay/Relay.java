@@ -100,9 +100,9 @@ public final class Relay {
                 new MemoryWaits(capacity.delivering(), lane -> lanes.offer(lane, ReadyLanes.Priority.GRANTED));
         this.instanceWaits = InstanceWaits.following(context.correlator().turns(), Lane::channel, (lane, delay) -> {
             if (delay.isZero()) {
-                lanes.offer(lane);
+                lanes.offer(lane, ReadyLanes.Priority.RESUMED);
             } else {
-                lanes.offerAfter(lane, delay);
+                lanes.offerAfter(lane, delay, ReadyLanes.Priority.RESUMED);
             }
         });
         this.delivery = new InboxDelivery(context, rekeying, memoryWaits, instanceWaits, lanes::offer);
@@ -130,6 +130,11 @@ public final class Relay {
                 .misconfiguration()
                 .or(deliveryFailures::lasting)
                 .or(sweepFailures::lasting);
+    }
+
+    /** Returns the id of the busy instance for which a lane waits on this node. Never blocks. */
+    public Optional<String> awaitedInstance(Lane lane) {
+        return Optional.ofNullable(instanceWaits.instanceOf(lane));
     }
 
     /** Offers lanes that have new messages, after their commit. Never blocks. */

@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sweep {
 
-    /** The maximum number of rows that one pass reads per channel and state. */
+    /** The number of rows that one pass takes per channel and state. */
     static final int PAGE = 500;
+
+    /** The maximum number of a channel's due rows that one query reads to get past those whose lanes wait. */
+    private static final int MAX_READ = 64 * PAGE;
     /** The maximum number of channels in one query. */
     private static final int CHANNELS = 50;
     /** The maximum number of lanes per channel that one pass offers in key order, whether or not they are due. */
@@ -84,8 +87,7 @@ final class Sweep {
         OffsetDateTime begin =
                 whole ? transactions.call(session -> session.inbox().now()) : lastWholePass;
         Set<ChannelId> backlogs = new HashSet<>();
-        // Only the whole pass visits the lanes that wait, to check that they still have to.
-        Predicate<Lane> skipped = lane -> !whole && waits.test(lane);
+
         int found = 0;
         List<DueFrom> all = channels.stream()
                 .map(id -> new DueFrom(id, whole ? BEGINNING : searchFrom.getOrDefault(id, BEGINNING)))
@@ -109,9 +111,13 @@ final class Sweep {
                 if (toScan.contains(channel.channel().key())) {
                     unscheduled.startScan(channel.channel());
                 }
-                found += offerOpen(channel.channel(), page, skipped);
-                boolean full = page.size() == PAGE;
-                if (full || expired.count(channel.channel()) == PAGE) {
+                Page ready = skipWaiting(channel, page);
+                found += offerOpen(channel.channel(), ready);
+                if (whole) { // visits the oldest lanes that wait, to check that they still have to
+                    found += offer(
+                            page.stream().filter(row -> waits.test(row.lane())).toList(), Priority.BACKLOG);
+                }
+                if (ready.more() || expired.count(channel.channel()) == PAGE) {
                     backlogs.add(channel.channel());
                 }
             }
@@ -120,16 +126,51 @@ final class Sweep {
         return new Pass(backlogs, found);
     }
 
-    /** Offers the lanes of a page of due open rows, and those that the page cannot show. Returns the count for {@link Pass}. */
-    private int offerOpen(ChannelId channel, List<DueRow> page, Predicate<Lane> skipped) {
-        Set<Long> behindBackoff = unscheduled.unschedule(page);
-        List<DueRow> due =
-                page.stream().filter(row -> !behindBackoff.contains(row.id())).toList();
-        int found = behindBackoff.size() + offer(due, Priority.BACKLOG, skipped);
+    /**
+     * Due open rows whose lanes do not wait.
+     *
+     * @param more whether further due rows may follow
+     */
+    private record Page(List<DueRow> rows, boolean more) {}
+
+    /**
+     * Leaves out the rows whose lanes wait, and reads on if they fill most of the page. They stay due, so the messages behind
+     * one hanging step would otherwise hide all later ones. Each query starts over, because many rows may share a due time.
+     */
+    private Page skipWaiting(DueFrom channel, List<DueRow> firstPage) {
+        List<DueRow> read = firstPage;
+        int limit = PAGE;
+        while (true) {
+            List<DueRow> ready = read.stream()
+                    .filter(row -> !waits.test(row.lane()))
+                    .limit(PAGE)
+                    .toList();
+            boolean more = read.size() == limit || ready.size() == PAGE;
+            if (!more || ready.size() >= PAGE / 2 || limit >= MAX_READ) {
+                return new Page(ready, more);
+            }
+            limit *= 4;
+            read = dueOpenRows(channel, limit);
+        }
+    }
+
+    private List<DueRow> dueOpenRows(DueFrom channel, int limit) {
+        return transactions.call(session -> session.inbox().due(List.of(channel), limit)).stream()
+                .filter(row -> row.state() == MessageState.OPEN)
+                .toList();
+    }
+
+    /** Offers the lanes of a page, and those that the page cannot show. Returns the count for {@link Pass}. */
+    private int offerOpen(ChannelId channel, Page page) {
+        Set<Long> behindBackoff = unscheduled.unschedule(page.rows());
+        List<DueRow> due = page.rows().stream()
+                .filter(row -> !behindBackoff.contains(row.id()))
+                .toList();
+        int found = behindBackoff.size() + offer(due, Priority.BACKLOG);
         if (!behindBackoff.isEmpty()) {
             lanes.progressed(channel);
-        } else if (page.size() == PAGE) {
-            found += offerBacklog(nextLanes(channel), skipped);
+        } else if (page.more()) {
+            found += offerBacklog(nextLanes(channel), waits);
         }
         return found + offerBacklog(unscheduled.nextAbandoned(channel), lane -> false);
     }
@@ -161,19 +202,17 @@ final class Sweep {
             List<Long> ids = rows.stream().map(DueRow::id).toList();
             transactions.call(session -> session.inbox().openUnlocked(ids));
         }
-        return offer(rows, Priority.EXPIRY, lane -> false); // after the commit, or a worker would find no open row
+        return offer(rows, Priority.EXPIRY); // after the commit, or a worker would find no open row
     }
 
     /**
      * Offers the rows' lanes in random order, so that several nodes mostly take different ones. Returns how many were
      * newly queued.
      */
-    private int offer(List<DueRow> rows, Priority priority, Predicate<Lane> skipped) {
-        List<Lane> due = new ArrayList<>(rows.stream()
-                .map(DueRow::lane)
-                .distinct()
-                .filter(skipped.negate())
-                .toList());
+    private int offer(List<DueRow> rows, Priority priority) {
+        List<Lane> due =
+                new ArrayList<>(rows.stream().map(DueRow::lane).distinct().toList());
+
         Collections.shuffle(due);
         return (int) due.stream().filter(lane -> lanes.offer(lane, priority)).count();
     }

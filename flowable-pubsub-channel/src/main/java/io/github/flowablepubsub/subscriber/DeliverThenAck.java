@@ -86,7 +86,7 @@ final class DeliverThenAck extends MessageIntake {
                 try {
                     Tried tried = context.channels()
                             .find(channel)
-                            .map(current -> deliverWithinMemory(current, received))
+                            .map(current -> deliverWithinMemory(current, received, waiter))
                             .orElse(null);
                     if (tried != null && tried.result() instanceof Busy busyInstance) {
                         return busyInstance;
@@ -147,11 +147,11 @@ final class DeliverThenAck extends MessageIntake {
 
     private record Tried(NewMessage row, Result result) {}
 
-    private Tried deliverWithinMemory(RegisteredChannel current, OutstandingMessage received) {
+    private Tried deliverWithinMemory(RegisteredChannel current, OutstandingMessage received, Waiter waiter) {
         long bytes = received.size() + current.inflatedSize(received.message().getData());
         return context.capacity().delivering().withRoomFor(channel, bytes, () -> {
             NewMessage row = read(current, List.of(received)).get(0).row();
-            return new Tried(row, delivery.deliver(row, () -> isStopped(received)));
+            return new Tried(row, delivery.deliver(row, waiter, () -> isStopped(received)));
         });
     }
 

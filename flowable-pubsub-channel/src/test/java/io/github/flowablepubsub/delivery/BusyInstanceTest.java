@@ -2,12 +2,8 @@ package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ConcurrentHashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
-import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -23,7 +19,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.junit.jupiter.api.AfterAll;
@@ -52,10 +47,7 @@ class BusyInstanceTest {
     /** The text of the message, once for each step that has begun. */
     private final List<String> steps = new CopyOnWriteArrayList<>();
 
-    /** The ids of the messages, once for each attempt that has begun or ended. */
-    private final Multiset<String> begun = ConcurrentHashMultiset.create();
-
-    private final Multiset<String> ended = ConcurrentHashMultiset.create();
+    private final Attempts attempts = new Attempts();
 
     private final Map<String, CountDownLatch> hanging = new ConcurrentHashMap<>();
     private final AtomicInteger tests = new AtomicInteger();
@@ -79,18 +71,6 @@ class BusyInstanceTest {
         }
     }
 
-    private final class Attempts implements Tracing {
-        @Override
-        public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
-            begun.add(messageId);
-            try {
-                return work.get();
-            } finally {
-                ended.add(messageId);
-            }
-        }
-    }
-
     @BeforeAll
     void start() {
         fragile = startLab(Duration.ZERO);
@@ -103,11 +83,14 @@ class BusyInstanceTest {
         lab = Lab.start(
                 database,
                 Map.of("step", new Step()),
-                settings -> settings.setTracing(new Attempts())
+                settings -> settings.setTracing(attempts)
                         .setSweepInterval(Duration.ofMinutes(10))
                         .setDatabasePatience(Duration.ofSeconds(2))
                         .setDeliveryTimeout(deliveryTimeout),
-                engine -> engine.setDataSource(source.source()));
+                engine -> {
+                    engine.setDataSource(source.source());
+                    attempts.watch(engine);
+                });
         lab.node.deployEvents(Map.of("a.event", Models.event("a"), "all.event", Models.event("all")));
         lab.channel("one", "{}", BY_TYPE)
                 .channel("two", "{}", BY_TYPE)
@@ -183,6 +166,25 @@ class BusyInstanceTest {
         return lab.publish(channel, Bpmn.body("all", audience, text));
     }
 
+    /** Publishes a broadcast to a busy instance, and returns its id once it waits on its thread. It has stepped aside once. */
+    private String waitingBroadcast(String channel, String text) {
+        long others = waitingThreads();
+        String message = broadcast(channel, text);
+        Lab.eventually("its first try", () -> attempts.steppedAside.contains(message) || waitingThreads() > others);
+        tryBroadcastAgain(channel);
+        Lab.eventually("it to wait", () -> waitingThreads() > others);
+        return message;
+    }
+
+    /** Has the lane of the broadcasts visited, by a later message of their key that nobody receives. */
+    private void tryBroadcastAgain(String channel) {
+        publish(channel, audience, "unheard");
+    }
+
+    private void awaitTimeout(String broadcast) {
+        Lab.eventually("the wait to time out", () -> attempts.steppedAside.count(broadcast) > 1);
+    }
+
     /** Returns the latch that ends the step. */
     private CountDownLatch hang(String channel, String key) {
         String text = "hang " + key;
@@ -194,7 +196,7 @@ class BusyInstanceTest {
     /** Publishes parcels 1 to 20 of a busy order, and returns their message ids once each has been tried. */
     private List<String> holdParcels(IntFunction<String> publish) {
         List<String> parcels = IntStream.rangeClosed(1, 20).mapToObj(publish).toList();
-        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+        Lab.eventually("all to be tried", () -> attempts.steppedAside.containsAll(parcels));
         return parcels;
     }
 
@@ -204,9 +206,7 @@ class BusyInstanceTest {
 
     /** Counts the deliveries that wait for their turn on a thread. */
     private static long waitingThreads() {
-        return Thread.getAllStackTraces().values().stream()
-                .filter(stack -> List.of(stack).toString().contains("InstanceTurns.awaitChange"))
-                .count();
+        return Attempts.threadsIn("InstanceTurns.awaitChange");
     }
 
     private static void awaitWaitingThreads(int count) {
@@ -225,7 +225,7 @@ class BusyInstanceTest {
 
         parcels.forEach(this::awaitDone);
         assertThat(lab.server.stats("direct-sub").nacks()).isZero();
-        assertThat(parcels.stream().mapToInt(begun::count).sum()).isLessThan(5 * parcels.size());
+        assertThat(parcels.stream().mapToInt(attempts::tries).sum()).isLessThan(5 * parcels.size());
     }
 
     /** The flow control has room for the parcels, but not for their redeliveries beside them. */
@@ -258,7 +258,7 @@ class BusyInstanceTest {
         String first = publishInOrder("held", "first");
         String second = lab.server.publish(
                 "direct", ByteString.copyFromUtf8(Bpmn.body("a", "free", "second")), Map.of(), "held");
-        Lab.eventually("the first try", () -> ended.contains(first));
+        Lab.eventually("the first try", () -> attempts.steppedAside.contains(first));
         awaitDone(publishInOrder("free", "another key"));
 
         step.countDown();
@@ -271,14 +271,16 @@ class BusyInstanceTest {
     void aBroadcastWaitsOnlyOnceForAHangingStep_thoughOrdersSubscribe() {
         startListeners("bad", "good");
         CountDownLatch step = hang("one", "bad");
-        String first = broadcast("news", "news");
-        Lab.eventually("the wait to time out", () -> ended.contains(first));
+        String first = waitingBroadcast("news", "news");
+        awaitTimeout(first);
 
         startListeners("new");
         String second = broadcast("moreNews", "more news");
-        Lab.eventually("the second to step aside", () -> {
+        Lab.eventually("its first try", () -> attempts.steppedAside.contains(second));
+        tryBroadcastAgain("moreNews");
+        Lab.eventually("the second to step aside again", () -> {
             assertThat(waitingThreads()).isZero();
-            return ended.contains(second);
+            return attempts.steppedAside.count(second) > 1;
         });
         awaitDone(publish("one", "good", "quick"));
         step.countDown();
@@ -291,17 +293,19 @@ class BusyInstanceTest {
     void aBroadcastThatHasTimedOutOutlastsTheNextSlowStep() {
         startListeners("early", "late");
         CountDownLatch early = hang("one", "early");
-        String message = broadcast("news", "news");
-        Lab.eventually("the wait to time out", () -> ended.contains(message));
+        String message = waitingBroadcast("news", "news");
+        awaitTimeout(message);
         CountDownLatch late = hang("one", "late");
         early.countDown();
         awaitWaitingThreads(1);
-        int tries = ended.count(message);
+        int tries = attempts.steppedAside.count(message);
 
         // The step outlasts a first wait.
         Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6));
 
-        assertThat(ended.count(message)).as("tries that have ended").isEqualTo(tries);
+        assertThat(attempts.steppedAside.count(message))
+                .as("tries that have ended")
+                .isEqualTo(tries);
         late.countDown();
         awaitDone(message);
     }
@@ -310,19 +314,51 @@ class BusyInstanceTest {
     void twoBroadcastsDoNotWaitForEachOtherOverANewSubscriber() {
         startListeners("d1", "d2");
         CountDownLatch step = hang("one", "d1");
-        String first = broadcast("news", "news");
-        awaitWaitingThreads(1);
+        String first = waitingBroadcast("news", "news");
         startListeners("d3");
-        String second = broadcast("moreNews", "more news");
-        awaitWaitingThreads(2);
+        String second = waitingBroadcast("moreNews", "more news");
 
         step.countDown();
 
         awaitDone(first);
         awaitDone(second);
-        assertThat(begun.count(second))
-                .as("tries of the one that is first in line")
+        assertThat(attempts.steppedAside.count(second))
+                .as("times that the second stepped aside")
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aBroadcastLeavesOutABusyOrderThatSubscribedWhileItWaited() {
+        startListeners("n1", "n2");
+        CountDownLatch step = hang("one", "n1");
+        String message = waitingBroadcast("news", "news");
+        // The second wait is long enough for a slow machine.
+        awaitTimeout(message);
+        CountDownLatch next = hang("two", "n2");
+        step.countDown();
+        awaitWaitingThreads(1);
+        startListeners("newcomer");
+        var unused = hang("one", "newcomer");
+
+        next.countDown();
+
+        awaitDone(message);
+        assertThat(steps).filteredOn("news"::equals).hasSize(2);
+    }
+
+    /** Another node would take a leftover mark for a crash. */
+    @Test
+    void aMessageIsNotMarkedInWorkWhileItWaitsForALock() {
+        startListeners("m1", "m2");
+        var unused = hang("one", "m1");
+        String waiting = waitingBroadcast("news", "news");
+        lab.startProcess("listener", Map.of("auftragId", "m3", "audience", "none"));
+
+        String later = publish("two", "m3", "hang later");
+
+        Lab.eventually("the mark of a later step", () -> "IN_WORK"
+                .equals(lab.inbox.messageInState(later, "OPEN").reason()));
+        assertThat(lab.inbox.messageInState(waiting, "OPEN").reason()).isNull();
     }
 
     @Test
@@ -330,10 +366,10 @@ class BusyInstanceTest {
         startListeners("shared", "elsewhere");
         CountDownLatch step = hang("one", "shared");
         String first = publish("capped", "shared", "first");
-        Lab.eventually("the first to step aside", () -> ended.contains(first));
+        Lab.eventually("the first to step aside", () -> attempts.steppedAside.contains(first));
         var unused = hang("capped", "elsewhere");
         String second = publish("two", "shared", "second");
-        Lab.eventually("the second to step aside", () -> ended.contains(second));
+        Lab.eventually("the second to step aside", () -> attempts.steppedAside.contains(second));
 
         step.countDown();
 
@@ -350,7 +386,11 @@ class BusyInstanceTest {
             publish("one", "t1", "PT4S");
             Lab.eventually("the slow step", () -> steps.contains("PT4S"));
 
-            awaitDone(broadcast("news", "PT1.5S"));
+            String message = broadcast("news", "PT1.5S");
+            Lab.eventually("its first try", () -> attempts.tries(message) > 0);
+            tryBroadcastAgain("news");
+
+            awaitDone(message);
         } finally {
             lab.close();
             lab = withoutTimeout;
@@ -363,8 +403,7 @@ class BusyInstanceTest {
         startListeners("l1", "l2");
         String winner = broadcast("news", "hang news");
         Lab.eventually("the hanging step", () -> steps.contains("hang news"));
-        String loser = broadcast("moreNews", "more news");
-        awaitWaitingThreads(1);
+        String loser = waitingBroadcast("moreNews", "more news");
 
         latch("hang news").countDown();
 

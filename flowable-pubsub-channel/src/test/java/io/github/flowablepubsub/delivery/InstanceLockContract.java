@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -48,10 +46,7 @@ abstract class InstanceLockContract {
 
     private final TestDatabase kind;
 
-    /** The ids of the messages, once for each attempt that has begun or ended. */
-    private final Multiset<String> begun = ConcurrentHashMultiset.create();
-
-    private final Multiset<String> ended = ConcurrentHashMultiset.create();
+    private final Attempts attempts = new Attempts();
 
     /** The order, once for each step that has begun. */
     private final Multiset<String> steps = ConcurrentHashMultiset.create();
@@ -81,21 +76,10 @@ abstract class InstanceLockContract {
         }
     }
 
-    private final class Attempts implements Tracing {
-        @Override
-        public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
-            begun.add(messageId);
-            try {
-                return work.get();
-            } finally {
-                ended.add(messageId);
-            }
-        }
-    }
-
     @BeforeAll
     void start() {
-        lab = Lab.start(kind.create(), Map.of("step", new Step()), settings -> settings.setTracing(new Attempts()));
+        lab = Lab.start(
+                kind.create(), Map.of("step", new Step()), settings -> settings.setTracing(attempts), attempts::watch);
         for (String event : List.of("a", "b", "all")) {
             lab.node.deployEvents(Map.of(event + ".event", Models.event(event)));
         }
@@ -208,7 +192,10 @@ abstract class InstanceLockContract {
                                         .rows("MESSAGE_ID_ = '" + message + "' and STATE_ = 'DONE'")
                                         .size()
                                 == 1
-                        || (kind == TestDatabase.H2 ? begun.count(message) >= 1 : ended.count(message) >= 3));
+                        || (kind == TestDatabase.H2
+                                ? attempts.steppedAside.contains(message)
+                                        || Attempts.threadsIn("InstanceLocks.lockInDatabase") > 0
+                                : attempts.steppedAside.count(message) >= 3));
     }
 
     /** A delivery relies on this to skip its second search. */
@@ -266,7 +253,7 @@ abstract class InstanceLockContract {
         holdInSlowStep("o4", "o4");
 
         String message = publish("direct", "b", "o4", "second");
-        Lab.eventually("its first try to end", () -> ended.contains(message));
+        Lab.eventually("its first try to end", () -> attempts.steppedAside.contains(message));
 
         assertFollows(message, "o4", instance);
     }
@@ -313,17 +300,17 @@ abstract class InstanceLockContract {
         List<String> parcels = IntStream.range(1, count)
                 .mapToObj(i -> publish("one", "a", "o7-" + i, "parcel"))
                 .toList();
-        Lab.eventually("all to be tried", () -> ended.containsAll(parcels));
+        Lab.eventually("all to be tried", () -> attempts.steppedAside.containsAll(parcels));
 
         lab.startOrder("parallel", "other");
         lab.inbox.messageInState(publish("one", "a", "other", "quick"), "DONE");
-        int before = parcels.stream().mapToInt(begun::count).sum();
+        int before = parcels.stream().mapToInt(attempts::tries).sum();
         slowStep.countDown();
 
         Lab.eventually("all to be delivered", () -> lab.tasks(instance) == count);
         assertThat(steps.count("o7")).isEqualTo(count);
         assertThat(lab.inbox.rows("CORRELATION_KEY_ like 'o7-%'")).allMatch(row -> row.attempts() == 1);
-        assertThat(parcels.stream().mapToInt(begun::count).sum() - before).isLessThan(10 * count);
+        assertThat(parcels.stream().mapToInt(attempts::tries).sum() - before).isLessThan(10 * count);
     }
 
     @Test

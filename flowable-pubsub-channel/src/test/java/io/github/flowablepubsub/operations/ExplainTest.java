@@ -64,9 +64,8 @@ class ExplainTest {
                         ". Alerts at ");
         InboxTable.Row second = publish("wartet", "a", "1", "WAITING");
         assertThat(explain(second))
-                .contains("It is behind row " + first.id() + " (message " + first.messageId()
-                        + ", event a) of the same key,"
-                        + " which is older and is waiting as NO_MATCH. Resolve that message first");
+                .contains("An older message a of the same key goes first, and is waiting as NO_MATCH. That is row "
+                        + first.id() + " (message " + first.messageId() + "). Resolve that message first");
     }
 
     @Test
@@ -99,7 +98,7 @@ class ExplainTest {
                 .contains("see LAST_ERROR_ of row " + first.id())
                 .doesNotContain("geheim");
         assertThat(explain(publish("zurueck", "b", "5", "OPEN")))
-                .contains("It is behind row " + first.id() + " ", "Resolve that message first.");
+                .contains("That is row " + first.id() + " ", "Resolve that message first.");
     }
 
     private static String audit(String key, String event) {
@@ -142,7 +141,7 @@ class ExplainTest {
         lab.channel("fest", "{}");
         lab.startOrder("auftrag-ausfuehrung", "6");
         InboxTable.Row row = publish("fest", "egal", "6", "DONE");
-        assertThat(explain(row)).contains("It was delivered at ", "There is nothing to do.");
+        assertThat(explain(row)).contains("It was delivered at ", "It is not delivered again.");
         lab.inbox.sql("update FLW_PUBSUB_INBOX set CHANNEL_KEY_ = 'fort', STATE_ = 'PARKED', REASON_ = 'eigener'"
                 + " where ID_ = " + row.id());
         assertThat(explain(row))
@@ -153,7 +152,7 @@ class ExplainTest {
     void aHeldBackMessageNamesItsBlocker_withStrictOrder() {
         lab.channel("strict", "{\"order\": \"strict\"}", "{\"jsonField\": \"typ\"}");
         InboxTable.Row first = publish("strict", "a", "30", "WAITING");
-        assertThat(explain(publish("strict", "b", "30", "WAITING"))).contains("It is behind row " + first.id() + " ");
+        assertThat(explain(publish("strict", "b", "30", "WAITING"))).contains("That is row " + first.id() + " ");
     }
 
     @Test
@@ -164,7 +163,7 @@ class ExplainTest {
                 "{\"jsonField\": \"typ\"}");
         InboxTable.Row first = publish("later", "a", "31", "PARKED");
         assertThat(explain(publish("later", "b", "31", "WAITING")))
-                .contains("It is behind row " + first.id() + " ", "is parked as NO_MATCH");
+                .contains("That is row " + first.id() + " ", "is parked as NO_MATCH");
     }
 
     @Test

@@ -69,7 +69,7 @@ abstract class BehindBackoffContract {
     void theyFollowInOrderWhenItIsDelivered() {
         List<InboxMessage> messages = failingWithSuccessors("delivered");
         assertThat(inbox().diagnose(messages.get(2).id()).orElseThrow().toString())
-                .contains("It is behind row " + messages.get(0).id());
+                .contains("That is row " + messages.get(0).id());
 
         failing.remove("delivered/0");
         inbox().retry(messages.get(0).seen(), "operator");

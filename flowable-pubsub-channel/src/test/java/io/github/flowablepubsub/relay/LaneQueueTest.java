@@ -60,6 +60,16 @@ class LaneQueueTest {
     }
 
     @Test
+    void aLaneThatIsResumedDuringItsVisitDoesNotQueueAgain() throws InterruptedException {
+        queue.offer(A);
+        queue.take();
+        queue.offer(B);
+        queue.offer(A, ReadyLanes.Priority.RESUMED);
+        queue.release(A, null);
+        assertThat(List.of(queue.take(), queue.take())).containsExactly(A, B);
+    }
+
+    @Test
     void channelsTakeTurns() throws InterruptedException {
         Lane other = new Lane(new ChannelId("d", ""), "a");
         queue.offer(A);

@@ -1,0 +1,69 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.pipeline.MessageKeys;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits a broadcast to the instances that the first search of its delivery attempt has found. An instance that
+ * subscribes while the attempt waits for its locks may be busy too, and a steady stream of them would starve the
+ * broadcast. Confined to the delivering thread.
+ */
+final class Audience {
+
+    /** Identifies a search. A message may have several events, and a claim check may change their values. */
+    private record Search(String event, @Nullable String tenant, Map<String, ?> correlation) {}
+
+    /** Who a search has found: the topmost callers of the waiting receivers, and the subscriptions of start events. */
+    private record Members(Set<String> instances, Set<String> starts) {}
+
+    private final Callers callers;
+    private final Map<Search, Members> firstFound = new HashMap<>();
+
+    Audience(Callers callers) {
+        this.callers = callers;
+    }
+
+    /**
+     * Returns the receivers that a search has found, without the instances that have subscribed since the first search.
+     * Returns all of them if no other receiver is left, or if a new instance may have taken the place of a unique start.
+     */
+    List<EventSubscription> withoutNewcomers(EventInstance event, List<EventSubscription> found) {
+        Search search = new Search(event.getEventKey(), event.getTenantId(), MessageKeys.correlationValues(event));
+        Members first = firstFound.get(search);
+        if (first != null && starts(found).containsAll(first.starts())) {
+            List<EventSubscription> known = found.stream()
+                    .filter(receiver -> isStart(receiver) || first.instances().contains(callers.topmost(receiver)))
+                    .toList();
+            if (!known.isEmpty()) {
+                return known;
+            }
+        }
+        firstFound.put(search, new Members(instances(found), starts(found)));
+        return found;
+    }
+
+    private Set<String> instances(List<EventSubscription> found) {
+        return found.stream()
+                .filter(receiver -> !isStart(receiver))
+                .map(callers::topmost)
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> starts(List<EventSubscription> found) {
+        return found.stream()
+                .filter(Audience::isStart)
+                .map(EventSubscription::getId)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isStart(EventSubscription receiver) {
+        return Receivers.instance(receiver) == null;
+    }
+}

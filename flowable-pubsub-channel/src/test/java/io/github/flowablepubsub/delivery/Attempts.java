@@ -1,0 +1,55 @@
+package io.github.flowablepubsub.delivery;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.ChannelId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.flowable.common.engine.impl.interceptor.AbstractCommandInterceptor;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.common.engine.impl.interceptor.CommandConfig;
+import org.flowable.common.engine.impl.interceptor.CommandExecutor;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.slf4j.MDC;
+
+/** Counts, by message id, the attempts that were traced and the tries that found an instance busy. */
+final class Attempts implements Tracing {
+
+    final Multiset<String> traced = ConcurrentHashMultiset.create();
+    final Multiset<String> steppedAside = ConcurrentHashMultiset.create();
+
+    @Override
+    public <T> T correlate(ChannelId channel, String messageId, Map<String, String> attributes, Supplier<T> work) {
+        traced.add(messageId);
+        return work.get();
+    }
+
+    /** Watches an engine's commands, because stepping aside leaves no span and changes no row. */
+    void watch(ProcessEngineConfigurationImpl engine) {
+        engine.setCustomPreCommandInterceptors(List.of(new AbstractCommandInterceptor() {
+            @Override
+            public <T> T execute(CommandConfig config, Command<T> command, CommandExecutor executor) {
+                try {
+                    return next.execute(config, command, executor);
+                } catch (InstanceBusyException e) {
+                    steppedAside.add(String.valueOf(MDC.get("pubsub.messageId")));
+                    throw e;
+                }
+            }
+        }));
+    }
+
+    int tries(String messageId) {
+        return traced.count(messageId) + steppedAside.count(messageId);
+    }
+
+    /** Counts the threads that are in this method. */
+    static long threadsIn(String method) {
+        return Thread.getAllStackTraces().values().stream()
+                .filter(stack -> List.of(stack).toString().contains(method))
+                .count();
+    }
+}
