@@ -1,6 +1,7 @@
 package com.example.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.jayway.jsonpath.JsonPath;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -8,8 +9,11 @@ import io.github.flowablepubsub.server.PubSubTopic;
 import io.github.flowablepubsub.server.TestInbox;
 import java.net.CookieManager;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.Map;
+import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -18,15 +22,24 @@ import org.springframework.http.MediaType;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
-/** Repairs a parked message with the requests that the console sends. */
+/** Plays orders that go wrong. The operator sends the same requests as the console. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
-        properties = {"spring.security.user.password=test", "spring.datasource.url=jdbc:h2:mem:repair"})
+        properties = {
+            "spring.security.user.password=test",
+            "spring.datasource.url=jdbc:h2:mem:repair",
+            "flowable.pubsub.policy.expect-within=1s"
+        })
 @PubSubTopic
 class RepairTest {
 
     @LocalServerPort
     int port;
+
+    @AfterEach
+    void reset(@Autowired TestInbox inbox) {
+        inbox.resetWithInstances();
+    }
 
     @Test
     void anEditedMessageStartsItsOrder(
@@ -53,6 +66,36 @@ class RepairTest {
                 .retrieve()
                 .body(String.class);
         assertThat(progress).contains("BPMNShape", "BPMNEdge", "Order completed");
+    }
+
+    @Test
+    void anOrderWithoutItsCompletionIsOverdue(@Autowired PubSubServer pubSub) {
+        pubSub.publish("orders", "{\"orderId\": \"4717\"}", Map.of("type", "orderPlaced"));
+
+        RestClient api = operator();
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            String overdue = api.get().uri("/instances/overdue").retrieve().body(String.class);
+            assertThat(overdue).contains("\"4717\"", "waitForCompletion");
+        });
+    }
+
+    @Test
+    void aLateReplyDoesNotAnswerTheNextRequest(
+            @Autowired PubSubServer pubSub, @Autowired TestInbox inbox, @Autowired ProcessEngine processEngine) {
+        pubSub.publish("orders", "{\"orderId\": \"4718\"}", Map.of("type", "orderPlaced"));
+        pubSub.publish("orders", "{\"orderId\": \"4718\"}", Map.of("type", "orderCompleted"));
+        pubSub.awaitPublished("invoice-requests", 1);
+
+        inbox.awaitIdle();
+        var jobs = processEngine.getManagementService();
+        var timer = jobs.createTimerJobQuery().elementId("noReply").singleResult();
+        jobs.moveTimerToExecutableJob(timer.getId());
+        inbox.awaitIdle();
+
+        assertThat(pubSub.published("invoice-requests")).hasSize(2);
+        Map<String, String> reply = Map.of("type", "invoiceCreated");
+        inbox.awaitState(pubSub.publish("orders", "{\"orderId\": \"4718\", \"request\": 1}", reply), "WAITING");
+        inbox.awaitState(pubSub.publish("orders", "{\"orderId\": \"4718\", \"request\": 2}", reply), "DONE");
     }
 
     private RestClient operator() {

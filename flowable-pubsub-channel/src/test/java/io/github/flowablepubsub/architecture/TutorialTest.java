@@ -32,11 +32,11 @@ class TutorialTest {
     @Test
     void theStepsLeadToTheFinishedProject() throws IOException {
         Tutorial tutorial = new Tutorial();
-        for (int step = 1; step <= 6; step++) {
+        for (int step = 1; step <= 7; step++) {
             tutorial.follow(step);
         }
         Map<String, String> finished = Tutorial.project("tutorial");
-        // The last step has the reader copy this model, which may add only what a diagram needs.
+        // Step 6 has the reader copy this model, which may add only what a diagram needs.
         finished.put(PROCESS, finished.get(PROCESS).replaceAll(LAYOUT, ""));
 
         tutorial.files.keySet().removeIf(file -> file.endsWith("Application.java"));
