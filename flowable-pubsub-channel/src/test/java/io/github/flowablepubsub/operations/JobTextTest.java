@@ -100,7 +100,7 @@ class JobTextTest {
         assertThat(text("AMBIGUOUS", two, "{}", null, true).record().lines())
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(102))
                 .anyMatch(line -> line.startsWith("  process instance") && line.endsWith("execution b since t"))
-                .anyMatch(line -> line.contains("Remove all but one"))
+                .anyMatch(line -> line.contains("if they are surplus"))
                 .anyMatch(line -> line.contains("move this job"))
                 .anyMatch(line -> line.endsWith("https://a/console?at=/4711"));
         assertThat(Arrays.stream(Reason.values()).map(Reason::name).map(Reason::advice))

@@ -21,6 +21,8 @@ class AdminUiTest {
     /** The one that the sample leaves with a double token. */
     private static final String ORDER = "A-1007";
 
+    private static final int PARKED = 50;
+
     private static final String PASSWORD = "only-for-this-test";
 
     @Test
@@ -58,22 +60,25 @@ class AdminUiTest {
     }
 
     private static void repair(Browser browser, String page, ProcessApi api) throws IOException, InterruptedException {
+        api.fillDeadLetterJobs(PARKED);
+        browser.look(1366, "light");
         browser.open(page);
         browser.type(By.id("username"), "admin");
         browser.type(By.id("password"), "test");
         browser.click(By.className("login-button"));
-        browser.textWith("Process Engine");
+        browser.textWith("Edit REST endpoint");
 
-        browser.open(page + "#/jobs?jobType=deadletterJob");
-        assertThat(browser.textWith("AMBIGUOUS")).contains("UNREADABLE", "NO_MATCH");
-        browser.picture("admin-ui-jobs", 400);
+        listByDueDate(browser);
+        assertThat(browser.textWith(ORDER + " AMBIGUOUS.*A-47\\d\\d NO_MATCH"))
+                .contains("auftragRueckmeldungen UNREADABLE");
+        browser.picture("admin-ui-jobs", 480);
 
-        browser.click(By.xpath("//*[contains(@class, 'ngCellText')][contains(text(), 'AMBIGUOUS')]"));
+        browser.click(By.xpath("//*[contains(@class, 'ngCellText')][starts-with(text(), '" + ORDER + " ')]"));
         String record = browser.textWith("AMBIGUOUS.*What to do.*" + ORDER);
         browser.picture("admin-ui-job", 1000);
         List<String> tokens = api.tokens(ORDER);
         assertThat(tokens).hasSize(2);
-        assertThat(record).contains(tokens).contains("Remove all but one", "erledigtePositionen");
+        assertThat(record).contains(tokens).contains("if they are surplus", "erledigtePositionen");
 
         // The Admin UI can't remove a token, the REST API can.
         api.removeToken(tokens.get(0));
@@ -83,6 +88,7 @@ class AdminUiTest {
         browser.textWith("moved");
         api.awaitEnd(ORDER);
         assertThat(api.invoices(ORDER)).isEqualTo(1);
+        assertThat(api.deadLetterJobs()).isEqualTo(PARKED - 1);
         browser.open(page + "#/jobs?jobType=deadletterJob");
         assertThat(browser.textWith("UNREADABLE")).doesNotContain("AMBIGUOUS");
 
@@ -91,12 +97,26 @@ class AdminUiTest {
         browser.textWith("^(?!.*UNREADABLE).*auftragAbgeschlossen");
     }
 
+    /** Takes the steps of docs/admin-ui.md. The oldest jobs, those of the sample's story, come first. */
+    private static void listByDueDate(Browser browser) throws IOException {
+        browser.click(By.linkText("Process Engine"));
+        browser.click(By.linkText("Jobs"));
+        browser.textWith("Job type");
+        browser.click(By.className("select2-choice"));
+        browser.click(By.xpath("//*[@class = 'select2-result-label'][contains(., 'Deadletter jobs')]"));
+        browser.textWith("NO_MATCH");
+        browser.click(By.xpath("//button[contains(., 'Sort by')]"));
+        browser.click(By.linkText("Due date"));
+        browser.textWith("^(?:(?!A-47).)*UNREADABLE(?:(?!A-47).)*" + ORDER);
+    }
+
     private static Path sampleJar() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("../target"))) {
             return files.filter(file -> file.toString().endsWith("-app.jar"))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException(
-                            "The sample is not built: mvn -Pflowable-7 -DskipTests package, in the top directory"));
+                    .orElseThrow(
+                            () -> new IllegalStateException(
+                                    "The sample is not built: mvn -Pflowable-7 -Dmaven.test.skip package, in the top directory"));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.sample.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,6 +24,23 @@ final class ProcessApi {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    private static final String HAND_OVER =
+            """
+            <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:flowable="http://flowable.org/bpmn" targetNamespace="test">
+              <process id="hand-over">
+                <startEvent id="start"/>
+                <sequenceFlow sourceRef="start" targetRef="send"/>
+                <serviceTask id="send" flowable:type="send-event">
+                  <extensionElements>
+                    <flowable:eventType>auftragUebergeben</flowable:eventType>
+                    <flowable:eventInParameter source="${execution.processInstanceBusinessKey}" target="auftragId"/>
+                    <flowable:eventInParameter source="1" target="positionen"/>
+                    <flowable:channelKey>auftraege</flowable:channelKey>
+                  </extensionElements>
+                </serviceTask>
+              </process>
+            </definitions>""";
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private final String url;
@@ -32,6 +50,28 @@ final class ProcessApi {
         this.url = url;
         this.authorization =
                 "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Hands orders over without waiting for them, so that their completions are parked, until there are that many jobs. */
+    void fillDeadLetterJobs(int total) throws IOException, InterruptedException {
+        send(request("/repository/deployments")
+                .header("Content-Type", "multipart/form-data; boundary=part")
+                .POST(BodyPublishers.ofString(
+                        "--part\r\nContent-Disposition: form-data; name=\"file\"; filename=\"hand-over.bpmn\"\r\n\r\n"
+                                + HAND_OVER + "\r\n--part--\r\n")));
+        for (int order = deadLetterJobs(); order < total; order++) {
+            send(request("/runtime/process-instances")
+                    .header("Content-Type", "application/json")
+                    .POST(BodyPublishers.ofString("{\"processDefinitionKey\": \"hand-over\", \"businessKey\": \"A-%d\"}"
+                            .formatted(4700 + order))));
+        }
+        await().atMost(PATIENCE).until(() -> deadLetterJobs() == total);
+    }
+
+    int deadLetterJobs() throws IOException, InterruptedException {
+        return json.readTree(send(request("/management/deadletter-jobs")))
+                .required("total")
+                .asInt();
     }
 
     /** Execution ids of the tokens of an order that wait. */
