@@ -6,7 +6,7 @@ type Filter = Record<string, string | undefined>;
 type Choice = { name: string; label: string; all: string; values: (string | undefined)[]; text?: (value: string) => string };
 type Question = { title: string; content: Content; button: HTMLButtonElement; needsReason?: boolean };
 
-type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; mayRetryJobs: boolean; csrf?: { header: string; token: string } };
+type Session = { user?: string; mayWrite: boolean; mayPause: boolean; mayEdit: boolean; mayRetryJobs: boolean; mayRemoveTokens?: boolean; csrf?: { header: string; token: string } };
 type Result = { id?: number; result: string; state?: string; why?: string };
 
 type ChannelKey = { channel: string; channelTenant?: string };
@@ -45,10 +45,10 @@ type MessageDetails = Message & MessageContent & {
   original?: MessageContent;
   lastError?: LastError;
 };
-type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { definition: string })[] }[] };
+type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { id: string; definition: string })[] }[] };
 type Draft = {
   id: string; channel: { key: string; tenantId: string }; channels: Draft["channel"][]; event: string;
-  fields: { name: string; type: string; key: boolean; value?: string }[]; body: string; attributes: Record<string, string>;
+  fields: { name: string; type: string; key: boolean; required: boolean; value?: string }[]; body: string; attributes: Record<string, string>;
   problem?: string; ifRealMessageComes: string;
 };
 type Finding = { code: string; file: string; tenantId: string; element: string; problem: string; consequence: string; fix: string; severity: "ERROR" | "HINT" };
@@ -109,7 +109,11 @@ type Timeline = {
 };
 type Strays = { misspelt: Message[]; keyless: { filter: Filter; messages: number }[] };
 /** `messages` are the order's unfinished ones, most urgent first. `queues` is loaded only if one of them is open. */
-type Circumstances = { pauses: Pause[]; strays: Strays; messages: MessageDetails[]; queues: Group[]; stuck: Pick<Stuck, "channel" | "activity">[] };
+type DoubleToken = {
+  instance: string; execution: string; subscription: string; activity: string; activityName?: string; event: string;
+  since: string; twins: string[]; leftBehindAt?: string; obstacle?: string;
+};
+type Circumstances = { tokens: DoubleToken[]; pauses: Pause[]; strays: Strays; messages: MessageDetails[]; queues: Group[]; stuck: Pick<Stuck, "channel" | "activity">[] };
 type Facts = Timeline & Circumstances & { order: Order; doubts: Content[] };
 /** `advised` becomes the one filled button. A `calm` verdict needs no operator. */
 type Verdict = { why: Content; next?: Content; advised?: HTMLElement | false; actions?: Content; calm?: boolean };

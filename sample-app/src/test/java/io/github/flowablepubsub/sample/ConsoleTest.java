@@ -89,14 +89,14 @@ class ConsoleTest extends ConsoleFixture {
         browser.enter("Deliver to this one: execution " + tokens.get(1));
         browser.textWith("Deliver the message auftragAbgeschlossen for " + ORDER + "\\?.*" + tokens.get(1));
         isAccessible();
-        browser.enter("Deliver");
+        browser.type(By.name("why"), "handed over twice\n");
         assertThat(browser.textWith("The message was delivered.*It was delivered at.*Timeline"))
-                .contains("erika delivered the message")
+                .contains("erika delivered the message", "erika removed a token")
                 .doesNotContain("Next attempt");
         Invoices invoices = app.getBean(Invoices.class);
         await().until(() -> invoices.find(ORDER).isPresent());
         assertThat(invoices.find(ORDER).orElseThrow().aufrufe()).isEqualTo(1);
-        assertThat(orders.waiting(ORDER)).extracting(Execution::getId).containsExactly(tokens.get(0));
+        assertThat(orders.waiting(ORDER)).isEmpty();
     }
 
     @Test

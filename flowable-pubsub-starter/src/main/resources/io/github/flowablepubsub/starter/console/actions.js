@@ -72,7 +72,7 @@ export function report(...text) {
 
 /**
  * @param {Question} question
- * @param {string} path
+ * @param {string | (() => string)} path a function if it depends on a choice in the dialog
  * @param {object} body
  * @param {string | ((result: Result) => Content)} success the text, or a function that makes it
  */
@@ -83,7 +83,7 @@ export async function change(question, path, body, success) {
   }
   try {
     /** @type {Result} */
-    const answer = await post(path, { ...body, ...given });
+    const answer = await post(typeof path === "string" ? path : path(), { ...body, ...given });
     const { result, state, why } = answer;
     if (result === "notAsSeen") {
       report(`Nothing was done: the message has changed since you looked. It is now ${word(state ?? "gone").toLowerCase()}.`);

@@ -13,6 +13,7 @@ const ACTIONS = {
   DELIVER: "delivered the message",
   EDIT: "edited and retried the message",
   ENTER: "entered the message",
+  REMOVE_TOKEN: "removed a token",
   PAUSE: "paused the channel",
   RESUME: "resumed the channel",
   RETRY_SEND: "retried the send",
@@ -31,6 +32,7 @@ const BULK_ACTIONS = { RETRY: "retried", DISCARD: "discarded", RETRY_JOBS: "retr
 function detailText(detail) {
   return detail
     .replace(/^(new )?bulk operation( \d+)?, /, "in a bulk operation, ")
+    .replace(/, left waiting: (.+)$/, (_, ids) => `, left ${count(ids.split(" ").length, "token")} waiting`)
     .replace(/\b(was|scope) (OPEN|WAITING|PARKED|FAILING|DEAD_LETTERED|DELIVERY|CONSUMPTION)\b( (?=[A-Z]))?/, (_, verb, state, reason) =>
       `${verb} ${state.toLowerCase().replace("_", "-")}${reason ? " as " : ""}`,
     );

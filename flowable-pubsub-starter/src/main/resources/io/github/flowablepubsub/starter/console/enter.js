@@ -2,8 +2,12 @@
 import { change, mainButton, report } from "./actions.js";
 import { get, post, query, session } from "./api.js";
 import { keyText } from "./keys.js";
-import { code, el, errorText, word } from "./page.js";
+import { code, el, errorText, orderLink, time, word } from "./page.js";
 import { contentFields, previewFor } from "./preview.js";
+import { describeToken, loadTokens } from "./tokens.js";
+
+const MAX_ARRIVED = 3;
+const MAX_RECEIVERS = 10;
 
 /**
  * The button that opens the dialog, if the user may enter a message and one can match the wait.
@@ -35,11 +39,10 @@ function loadDraft({ instance, subscription }, channel, fields) {
 async function enterMessage(wait, channel) {
   try {
     const draft = await loadDraft(wait, channel);
-    const { correlationKey } = wait;
-    const { messages = [] } = correlationKey === undefined ? {} : await get(query({ correlationKey, event: draft.event, limit: 1 }));
+    const notices = await loadNotices(wait, draft.event, wait.correlationKey);
     // A double click has asked for two drafts.
     if (!document.querySelector("dialog[open]")) {
-      await confirmEntry(wait, draft, messages[0]);
+      await confirmEntry(wait, draft, notices);
     }
   } catch (error) {
     report(`Nothing was done: ${errorText(error)}`);
@@ -49,22 +52,45 @@ async function enterMessage(wait, channel) {
 /**
  * @param {Wait} wait
  * @param {Draft} draft
- * @param {Message} [arrived] an unfinished message with the same event and key
+ * @param {HTMLElement[]} notices
  */
-function confirmEntry(wait, draft, arrived) {
+function confirmEntry(wait, draft, notices) {
   const path = `/channels/${encodeURIComponent(draft.channel.key)}`;
   const channelTenant = draft.channel.tenantId;
   const button = mainButton("Enter the message");
-  const preview = previewFor(button, async () => judged(await post(path + "/preview", { channelTenant, ...(await form.read()) }), wait));
+  const noticeBox = el("div", {}, notices);
+  const preview = previewFor(button, async () => {
+    /** @type {Preview} */
+    const result = await post(path + "/preview", { channelTenant, ...(await form.read()) });
+    noticeBox.replaceChildren(...(await loadNotices(wait, draft.event, result.correlationKey ?? wait.correlationKey)));
+    return judged(withBlankFields(result, draft), wait);
+  });
   const form = messageForm(wait, draft, preview.invalidate);
-  const content = [arrived && showArrived(arrived), showChannel(wait, draft), form.content, preview.content, el("p", { class: "notice plain" }, draft.ifRealMessageComes)];
+  const content = [noticeBox, showChannel(wait, draft), form.content, preview.content, el("p", { class: "notice plain" }, draft.ifRealMessageComes)];
   const question = { title: `Enter the message ${nameOf(wait)}`, content, button, needsReason: true };
   return change(question, path + "/enter", { id: draft.id, channelTenant }, entryResult);
 }
 
-/** @param {Message} message */
-function showArrived({ id, state }) {
-  return el("p", { class: "notice" }, `A message with this event and key is already in the inbox, and is ${word(state).toLowerCase()}. `, el("a", { href: "#/" + id }, "Open it"));
+/**
+ * Loads what speaks against an entry: a double token, and the messages that are unfinished or came after the wait began.
+ * @param {Wait} wait
+ * @param {string} event
+ * @param {string} [correlationKey]
+ */
+async function loadNotices(wait, event, correlationKey) {
+  /** @type {(state?: string) => Promise<Message[]>} */
+  const find = async (state) => (correlationKey === undefined ? [] : (await get(query({ correlationKey, event, state, newest: true, limit: MAX_ARRIVED }))).messages);
+  const [tokens, unfinished, finished] = await Promise.all([loadTokens([wait]), find(), find("DONE,DISCARDED")]);
+  const doubles = tokens.filter(({ subscription }) => subscription === wait.subscription).map(describeToken);
+  /** @param {Message} message */
+  const link = ({ id }) => el("a", { href: "#/" + id }, "Open it");
+  return [
+    ...doubles.map(({ why, risk }) => [el("b", {}, why), " ", risk, " ", orderLink(wait.instance, "Open the order")]),
+    ...unfinished.map((message) => [`A message with this event and key is already in the inbox, and is ${word(message.state).toLowerCase()}. Have it delivered, or discard it first. `, link(message)]),
+    ...finished
+      .filter(({ receivedAt }) => Date.parse(receivedAt) > Date.parse(wait.since))
+      .map((message) => ["A message with this event and key came at ", time(message.receivedAt), `, after this wait began, and was ${word(message.state).toLowerCase()}. `, link(message)]),
+  ].map((notice) => el("p", { class: "notice" }, notice));
 }
 
 /**
@@ -93,8 +119,8 @@ function showChannel(wait, { channel, channels }) {
  * @param {() => void} changed
  */
 function messageForm(wait, draft, changed) {
-  const inputs = draft.fields.map(({ value }) => el("input", { value, autocomplete: "off", spellcheck: "false", input: changed }));
-  const labels = draft.fields.map(({ name, type, key }, index) => el("label", {}, el("span", {}, name, " ", code(key ? `${type}, key` : type)), inputs[index]));
+  const inputs = draft.fields.map(({ value, required }) => el("input", { value, required, autocomplete: "off", spellcheck: "false", input: changed }));
+  const labels = draft.fields.map(({ name, type, key, required }, index) => el("label", {}, el("span", {}, name, " ", code([type, key && "key", required && "required"].filter(Boolean).join(", "))), inputs[index]));
   const fieldset = el("fieldset", { disabled: draft.problem !== undefined, "aria-label": "Fields" }, labels);
   const typed = () => {
     fieldset.disabled = true;
@@ -122,6 +148,17 @@ function messageForm(wait, draft, changed) {
 }
 
 /**
+ * Adds to a preview the fields that have no value.
+ * @param {Preview} preview
+ * @param {Draft} draft
+ * @returns {Preview}
+ */
+function withBlankFields(preview, draft) {
+  const blank = Object.fromEntries(draft.fields.map(({ name }) => [name, ""]));
+  return { ...preview, events: preview.events.map((event) => (event.key === draft.event ? { ...event, fields: { ...blank, ...event.fields } } : event)) };
+}
+
+/**
  * Adds to a preview whether the message reaches the wait.
  * @param {Preview} preview
  * @param {Wait} wait
@@ -129,11 +166,12 @@ function messageForm(wait, draft, changed) {
  */
 function judged(preview, wait) {
   const receivers = preview.events.flatMap((event) => event.receivers);
-  if (preview.problem || receivers.some(({ instance }) => instance === wait.instance)) {
+  if (preview.problem || receivers.some(({ id }) => id === wait.subscription)) {
     return preview;
   }
-  return receivers.length === 0
-    ? { ...preview, problem: "Check the key. The real message may also have come meanwhile." }
+  // A longer list of receivers is cut off.
+  return receivers.length < MAX_RECEIVERS
+    ? { ...preview, problem: "The message does not match the wait for which you opened this form. Check the key. The real message may also have come meanwhile." }
     : { ...preview, warning: "The instance for which you opened this form is not among the receivers below." };
 }
 

@@ -8,6 +8,7 @@ import { orderOf, showOrder } from "./order.js";
 import { advise, ago, badge, count, el, fill, nodes, orderLink, section, sentence, time } from "./page.js";
 import { act } from "./repair.js";
 import { loadSimilar } from "./similar.js";
+import { deliverTo } from "./tokens.js";
 
 const POLL_MILLIS = 2000;
 const MAX_BODY = 100_000;
@@ -134,7 +135,7 @@ function showButtons(message) {
 /** @param {MessageDetails} message */
 function showCandidates(message) {
   const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
-    const deliver = { click: () => act("deliver", message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
+    const deliver = { click: () => deliverTo(message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
     return el(
       "li",
       {},

@@ -10,6 +10,7 @@ import { showUnsent } from "./sends.js";
 import { loadCircumstances, showStandstill } from "./standstill.js";
 import { ownKey, showEnding, statusLabel } from "./status.js";
 import { showTimeline } from "./timeline.js";
+import { showTokenStatus } from "./tokens.js";
 import { showStatus } from "./waiting.js";
 
 /** Soon enough to show the outcome of an action, whose delivery or job runs after the page has loaded. */
@@ -55,7 +56,7 @@ async function showFound(q, found, circumstances) {
     showSuggestions(found),
     found.entries.length === 0 && showWhatWasSearched(q, found),
     showFailures(found, order),
-    showWaiting(found, order),
+    showWaiting(found, order, circumstances.tokens),
     await showHistory(found, order, q),
   ];
 }
@@ -134,8 +135,9 @@ function showFailures({ failedJobs, unsent }, order) {
  * What the order needs in order to go on, and then the messages that it may get.
  * @param {Timeline} timeline
  * @param {Order} order
+ * @param {DoubleToken[]} tokens
  */
-function showWaiting(timeline, order) {
+function showWaiting(timeline, order, tokens) {
   const { instances, waiting, entries } = timeline;
   const unfinished = unfinishedMessages(timeline);
   const reached = entries.filter((entry) => entry.kind === "REACHED");
@@ -150,7 +152,9 @@ function showWaiting(timeline, order) {
   /** @param {Wait} wait */
   const showWait = (wait) => {
     const arrived = unfinished.find((message) => answers(message, wait));
-    const status = arrived ? [el("a", { href: "#/" + arrived.row }, "Arrived"), " ", badge(arrived.state, arrived.reason)] : showStatus(wait);
+    const token = tokens.find(({ subscription }) => subscription === wait.subscription);
+    const unanswered = token ? showTokenStatus(token) : showStatus(wait);
+    const status = arrived ? [el("a", { href: "#/" + arrived.row }, "Arrived"), " ", badge(arrived.state, arrived.reason)] : unanswered;
     return [wait.activity && order.activity(wait.instance, wait.activity), order.link(wait.instance), wait.event + ownKey(wait, order), timeAndAge(wait.since), status];
   };
   const rows = [...waiting.filter(({ optional }) => !optional).map(showWait), ...steps, ...waiting.filter(({ optional }) => optional).map(showWait)];

@@ -44,7 +44,7 @@ export function contentFields({ payload, payloadIsBase64, attributes }, input) {
 function showEvent({ key, fields, receivers }, correlationKey) {
   return [
     el("p", {}, "Event ", el("b", {}, key)),
-    el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value)))),
+    el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value.trim() ? value : el("em", { class: "quiet" }, "blank"))))),
     receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
     receivers.map(({ instance, businessKey = correlationKey ?? instance, activity, activityName = activity, definition }) =>
       el("p", {}, instance ? `Matches ${keyText(businessKey ?? "")} at ${activityName ?? definition}` : `Matches the start of ${definition}`),

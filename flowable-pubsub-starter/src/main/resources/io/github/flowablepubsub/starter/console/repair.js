@@ -6,7 +6,6 @@ const ACTIONS = {
   retry: ["Retry", "It gets a new time to live.", "retried"],
   discard: ["Discard", "No process will receive it.", "discarded"],
   park: ["Park", "It is not delivered and does not expire until you retry it.", "parked"],
-  deliver: ["Deliver", "Only this receiver gets it: ", "delivered"],
 };
 
 /**
@@ -20,11 +19,10 @@ export function messageName({ id, event, correlationKey }) {
 /**
  * @param {keyof ACTIONS} action
  * @param {Message} message
- * @param {string} [receiver]
  */
-export function act(action, message, receiver) {
+export function act(action, message) {
   const { id, state, attempts, nextAttempt } = message;
   const [name, text, done] = ACTIONS[action];
-  const question = { title: `${name} ${messageName(message)}?`, content: [text, receiver], button: mainButton(name), needsReason: action === "discard" || action === "park" };
-  return change(question, `/${id}/${action}`, { state, attempts, nextAttempt, receiver }, `The message was ${done}.`);
+  const question = { title: `${name} ${messageName(message)}?`, content: text, button: mainButton(name), needsReason: action === "discard" || action === "park" };
+  return change(question, `/${id}/${action}`, { state, attempts, nextAttempt }, `The message was ${done}.`);
 }

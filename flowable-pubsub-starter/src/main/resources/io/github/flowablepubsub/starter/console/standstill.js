@@ -1,6 +1,6 @@
 /** The first sentence of an order's page: why it stands still, and the action that helps. */
 import { get, session } from "./api.js";
-import { aboutMessage, failingMessage, lateMessage, missedMessage, nameOf, openLink, parkedMessage, queuedMessage, unfinishedMessages } from "./arrivals.js";
+import { aboutMessage, answers, failingMessage, lateMessage, missedMessage, nameOf, openLink, parkedMessage, queuedMessage, unfinishedMessages } from "./arrivals.js";
 import { resumeButton } from "./channels.js";
 import { listDoubts, loadStrays } from "./doubts.js";
 import { enterButton } from "./enter.js";
@@ -8,6 +8,7 @@ import { retryButton } from "./jobs.js";
 import { advise, el, isQueued, sentence, time } from "./page.js";
 import { retrySendButton } from "./sends.js";
 import { awaited, lastEnded, showPlace } from "./status.js";
+import { blockedToken, loadTokens, surplusToken } from "./tokens.js";
 
 /** The most unfinished messages whose details are loaded, most urgent first. */
 const MAX_MESSAGES = 5;
@@ -19,6 +20,7 @@ const MAX_WAITS = 3;
  * @type {((facts: Facts) => Verdict | undefined)[]}
  */
 const VERDICTS = [
+  surplusToken,
   missedMessage,
   lateMessage,
   parkedMessage,
@@ -29,7 +31,9 @@ const VERDICTS = [
   suspension,
   nullKey,
   queuedMessage,
+  blockedToken,
   otherMessageThanOverdue,
+  finishedMessage,
   overdueMessage,
   ordinaryWait,
   withoutRunningInstance,
@@ -42,15 +46,16 @@ const VERDICTS = [
  */
 export async function loadCircumstances(timeline) {
   const unfinished = unfinishedMessages(timeline).slice(0, MAX_MESSAGES);
-  /** @type {[Channels, Strays, Pick<Groups, "groups">, ...MessageDetails[]]} */
-  const [{ pauses, stuckDeliveries }, strays, { groups }, ...messages] = await Promise.all([
+  /** @type {[Channels, Strays, DoubleToken[], Pick<Groups, "groups">, ...MessageDetails[]]} */
+  const [{ pauses, stuckDeliveries }, strays, tokens, { groups }, ...messages] = await Promise.all([
     get("/channels"),
     loadStrays(timeline),
+    loadTokens(timeline.waiting.filter(({ optional }) => !optional)),
     unfinished.some(isQueued) ? get("/groups") : { groups: [] },
     ...unfinished.map(async ({ row, messageName }) => ({ ...(await get("/" + row)), messageName })),
   ]);
   // A delivery's running time would make each refresh redraw the page.
-  return { pauses, strays, messages, queues: groups, stuck: stuckDeliveries.map(({ channel, activity }) => ({ channel, activity })) };
+  return { pauses, strays, tokens, messages, queues: groups, stuck: stuckDeliveries.map(({ channel, activity }) => ({ channel, activity })) };
 }
 
 /**
@@ -167,6 +172,30 @@ function otherMessageThanOverdue(facts) {
       actions: [overdue.advised, overdue.actions],
     }
   );
+}
+
+/**
+ * A message with a wait's event and key that has come since the wait began, and went elsewhere or was discarded.
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+function finishedMessage({ waiting, entries, order }) {
+  const received = entries.filter((entry) => entry.kind === "RECEIVED");
+  const arrivals = waiting
+    .filter(({ optional }) => !optional)
+    .flatMap((wait) => received.filter((message) => answers(message, wait) && Date.parse(message.at) > Date.parse(wait.since)).map((message) => ({ ...message, wait })));
+  const arrival = arrivals.findLast(({ state }) => state === "DONE") ?? arrivals.findLast(({ state }) => state === "DISCARDED");
+  if (!arrival) {
+    return undefined;
+  }
+  const { wait, state, row, at } = arrival;
+  const delivered = state === "DONE";
+  const advice = delivered ? "Entering it again may book it twice. If this wait is surplus, end it in Flowable." : "Check why before you enter it.";
+  return {
+    why: `This order waits for the ${nameOf(wait, order)}, but one ${delivered ? "was delivered to another receiver" : "was discarded"}.`,
+    next: ["It was received at ", time(at), ", after the wait began. ", advice],
+    actions: [el("a", { href: "#/" + row }, "Open the message"), !delivered && enterButton(wait)],
+  };
 }
 
 /**
