@@ -36,8 +36,6 @@ sample:
   expect-within: PT4S
   # The story has failed when it has not ended by then.
   deadline: 60s
-  # One more order, with a double token that is left for you to repair. As environment variable: SAMPLE_LEAVEAMBIGUOUS.
-  leave-ambiguous: false
   # Who may look at the inbox and repair it. Without a password, one is made up at each start and printed.
   user: admin
   password: ""
@@ -71,10 +69,3 @@ spring:
       on-profile: admin-ui
 server:
   port: 8081
-sample:
-  leave-ambiguous: true
-flowable:
-  pubsub:
-    admin:
-      # The sample's messages hold no secrets.
-      show-payload: true

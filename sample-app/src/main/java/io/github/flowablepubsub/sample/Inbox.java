@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Reads and repairs the inbox table with plain SQL, as an operator would. */
+/** Reads the inbox table with plain SQL, as an operator would. */
 @Component
 class Inbox {
 
@@ -50,13 +50,5 @@ class Inbox {
         return jdbc.sql("select count(*) from FLW_PUBSUB_INBOX")
                 .query(Integer.class)
                 .single();
-    }
-
-    /** Retries a message with the SQL statement from the documentation, and returns that statement. */
-    String reopen(Message message) {
-        String sql = "UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP"
-                + " WHERE ID_ = " + message.id();
-        jdbc.sql(sql).update();
-        return sql;
     }
 }

@@ -45,15 +45,6 @@ class Orders {
                 .changeState();
     }
 
-    /** Repairs an order by merging its waiting tokens into one. */
-    void mergeTokens(String auftragId) {
-        List<String> tokens = waiting(auftragId).stream().map(Execution::getId).toList();
-        runtime.createChangeActivityStateBuilder()
-                .processInstanceId(instance(auftragId).getId())
-                .moveExecutionsToSingleActivityId(tokens, WAIT)
-                .changeState();
-    }
-
     Ending.Progress progress(String auftragId) {
         if (isRunning(auftragId)) {
             return Ending.Progress.OPEN;

@@ -16,7 +16,10 @@ public class SampleApplication {
 
     /** Returns the configured application builder, which tests use as well. */
     static SpringApplicationBuilder builder() {
-        return new SpringApplicationBuilder(SampleApplication.class).initializers(new PubSubEndpoint());
+        return new SpringApplicationBuilder(SampleApplication.class)
+                // Editing a message reveals its body. The sample's messages hold no secrets.
+                .properties("flowable.pubsub.admin.show-payload=true")
+                .initializers(new PubSubEndpoint());
     }
 
     public static void main(String[] args) {

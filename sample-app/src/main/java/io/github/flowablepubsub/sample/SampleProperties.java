@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.sample;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
@@ -15,7 +16,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * @param timeToLive how long a completion may wait for its order; used by the channel file
  * @param deadline the story has failed when it has not ended by then
  * @param leaveAmbiguous the story leaves one order with a double token, its completion parked, for whoever wants to
- *     repair it
+ *     repair it; by default unless {@code exit} is set
  * @param user who may view the inbox and repair it
  * @param password of this user; when blank, one is generated at each start and printed
  * @param exit stop after the story; exit code 1 when something did not end as it should
@@ -28,7 +29,7 @@ public record SampleProperties(
         String subscription,
         Duration timeToLive,
         Duration deadline,
-        boolean leaveAmbiguous,
+        @Nullable Boolean leaveAmbiguous,
         String user,
         String password,
         boolean exit) {

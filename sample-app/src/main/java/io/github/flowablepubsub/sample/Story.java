@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.sample;
 
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.server.PubSubServer;
+import java.util.Objects;
 import org.springframework.stereotype.Component;
 
 /** The story: provokes what can happen to a message, one chapter each. */
@@ -10,7 +13,7 @@ class Story {
     private final Stage stage;
     private final ServiceProvider provider;
     private final Orders orders;
-    private final Inbox inbox;
+    private final PubSubInboxService inbox;
     private final Surroundings surroundings;
     private final String timeToLive;
     private final boolean leaveAmbiguous;
@@ -19,7 +22,7 @@ class Story {
             Stage stage,
             ServiceProvider provider,
             Orders orders,
-            Inbox inbox,
+            PubSubInboxService inbox,
             Surroundings surroundings,
             SampleProperties properties) {
         this.stage = stage;
@@ -28,7 +31,7 @@ class Story {
         this.inbox = inbox;
         this.surroundings = surroundings;
         this.timeToLive = properties.timeToLive().toSeconds() + " s";
-        this.leaveAmbiguous = properties.leaveAmbiguous();
+        this.leaveAmbiguous = Objects.requireNonNullElse(properties.leaveAmbiguous(), !properties.exit());
     }
 
     /**
@@ -134,15 +137,20 @@ class Story {
         stage.chapter("Two tokens wait for one completion");
         ending.invoiced(order, 8000, "was open with two tokens until the repair");
         String message = completeWithTwoTokens(order, 8000);
-        ending.delivered(message, 0, "was AMBIGUOUS, repaired by SQL");
+        ending.delivered(message, 0, "was AMBIGUOUS, delivered by the operator");
         Inbox.Message parked = stage.awaitMessage(message, "PARKED", "AMBIGUOUS");
         stage.sayOpen(order);
         stage.checkNamesTokens(parked, order);
         stage.say("The completion is parked. Its row names both tokens (column LAST_ERROR_).");
-        orders.mergeTokens(order);
-        stage.awaitTokens(order, 1);
-        stage.say("The operator removes one token, and runs one line of SQL:");
-        stage.say("  %s", inbox.reopen(parked));
+        stage.say("The operator delivers it to one token, and removes the other in the same step.");
+        RepairResult result = inbox.deliverAndRemoveTokens(
+                inbox.get(parked.id()).orElseThrow().seen(),
+                orders.waiting(order).get(0).getId(),
+                "operator",
+                "handed over twice");
+        if (!(result instanceof RepairResult.Done)) {
+            ending.deviation("the repair of order " + order + " ended as " + result);
+        }
         stage.awaitMessage(message, "DONE", null);
         stage.say("Order %s: completed.", order);
     }
@@ -173,7 +181,7 @@ class Story {
         ending.parked(message, "AMBIGUOUS", "two tokens wait for it, until you repair it");
         stage.awaitMessage(message, "PARKED", "AMBIGUOUS");
         stage.sayOpen(order);
-        stage.say("The completion is parked: message %s in FLW_PUBSUB_INBOX, and a dead-letter job.", message);
+        stage.say("The completion is parked. Search for the order in the console, and follow its advice.");
     }
 
     /** Starts an order, gives it a second waiting token, and publishes its completion. Returns the message id. */

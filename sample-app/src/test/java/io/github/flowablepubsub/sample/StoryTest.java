@@ -39,13 +39,15 @@ class StoryTest {
     void endsWellOnEmbeddedDefaults(CapturedOutput output) throws IOException, InterruptedException {
         ConfigurableApplicationContext context = SampleApplication.builder().run(h2("defaults"));
         assertThat(output)
-                .contains("All 10 messages and 9 orders ended as they should")
+                .contains("All 11 messages and 10 orders ended as they should", "Order A-1007 is open: 2 tokens wait")
                 .contains(outputInTheReadme())
                 .contains("Order A-3001 is overdue at wartenAufAbschluss")
                 .containsPattern("A-2001 +ended +invoiced once +40000 ")
                 .contains("The app stays up for a look")
                 .doesNotContain("[log] ERROR");
         assertThat(invoices(context)).isEqualTo(7);
+        assertThat(context.getEnvironment().getProperty("flowable.pubsub.admin.show-payload"))
+                .isEqualTo("true");
         assertThat(health(context))
                 .contains("\"flowablePubSub\"", "\"status\":\"UP\"", "auftragRueckmeldungen")
                 .doesNotContain("DOWN");
