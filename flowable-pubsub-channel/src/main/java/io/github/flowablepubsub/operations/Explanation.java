@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
@@ -230,6 +231,12 @@ record Explanation(
         String cause = "It was " + word(message.state()) + " at " + message.finishedAt() + "."
                 + (message.cleared() ? " Its body was cleared." : "");
         String next = done ? "It is not delivered again." : "It will not be delivered.";
+        String note = ErrorText.parse(message.reason(), message.error()).note();
+        if (done && note != null) {
+            next += " " + note + ".";
+        } else if (FilteredMessages.includes(message)) {
+            next = FilteredMessages.nextStep(message, channel);
+        }
         if (done && !started.isEmpty()) {
             next += " Each message of event " + quoted(message.eventKey()) + " starts " + String.join(" and ", started)
                     + ". If an instance still waits for this message, that start consumed it: publish it again, and let the start have an event of its own.";
