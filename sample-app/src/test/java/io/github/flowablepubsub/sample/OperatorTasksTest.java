@@ -495,7 +495,7 @@ class OperatorTasksTest extends ConsoleFixture {
         isAccessible("filtered-message");
         press("Retry");
         confirm("renamed");
-        sees("It was delivered");
+        browser.textWith("It was delivered");
 
         open("#/messages?state=DISCARDED&channel=web");
         browser.click(By.linkText("Choose filtered messages to retry"));
