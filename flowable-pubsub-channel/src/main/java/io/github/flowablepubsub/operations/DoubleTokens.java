@@ -88,6 +88,9 @@ final class DoubleTokens {
                 .createEventSubscriptionQuery()
                 .processInstanceId(instance)
                 .list();
+        if (subscriptions.isEmpty()) {
+            return List.of(); // with eager fetching, Flowable fails to load an instance that has ended
+        }
         var executions =
                 CommandContextUtil.getExecutionEntityManager().findChildExecutionsByProcessInstanceId(instance).stream()
                         .filter(execution -> !execution.isDeleted() && holdsToken(execution.getCurrentFlowElement()))

@@ -25,13 +25,16 @@ import java.util.stream.Stream;
 import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operator ends a double token. Each order must be billed once, and end. The engine keeps no history. */
+@Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DoubleTokenTest {
 
@@ -166,17 +169,17 @@ class DoubleTokenTest {
         return TestDatabase.H2;
     }
 
+    void configure(ProcessEngineConfigurationImpl engine) {
+        engine.setAsyncExecutorActivate(false).setHistoryLevel(HistoryLevel.NONE);
+    }
+
     private Lab startLab() {
         JavaDelegate billing = execution -> {
             String key = (String) execution.getVariable("auftragId");
             beforeBooking.getOrDefault(key, () -> {}).run();
             bookings.add(key);
         };
-        Lab started = Lab.start(
-                database().create(),
-                Map.of("billing", billing),
-                settings -> settings,
-                engine -> engine.setAsyncExecutorActivate(false).setHistoryLevel(HistoryLevel.NONE));
+        Lab started = Lab.start(database().create(), Map.of("billing", billing), settings -> settings, this::configure);
         started.server.createTopic("requests");
         started.node.deployEvents(
                 Map.of("r.event", Models.event("request"), "r.channel", Models.outbound("requests", "{}")));
