@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.WaitingInstance;
-import io.github.flowablepubsub.operations.Timeline;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +94,20 @@ class BilledOnceTest extends ConsoleFixture {
     }
 
     @Test
+    void aDoubleTokenWithAnAnswerForEachToken() throws IOException {
+        startWithTwoTokens("D-5");
+        complete("D-5", 7, MessageState.PARKED);
+        chooseReceiver("D-5");
+        confirm("the other token removed");
+
+        open("D-5", "another with its key has been delivered");
+        browser.click(ADVISED);
+        confirm("The message was discarded");
+
+        assertBilledOnceAndEnded("D-5");
+    }
+
+    @Test
     void aTokenThatWasLeftBehind() throws IOException {
         startWithTwoTokens("D-3");
         chooseReceiver("D-3");
@@ -146,8 +159,8 @@ class BilledOnceTest extends ConsoleFixture {
         confirm("The wait that this message was drafted for has ended");
         assertThat(instalments).containsExactly(1);
 
-        open("R-1", "has been overdue");
-        browser.click(ADVISED);
+        open("R-1", "has been overdue.*already got such a message");
+        browser.click(By.xpath("//button[.='Enter the message']"));
         preview(2);
         confirm("The message was entered");
         assertEndedWithoutAdvice("R-1");
@@ -171,9 +184,11 @@ class BilledOnceTest extends ConsoleFixture {
     }
 
     private void complete(String order, int value, MessageState outcome) {
-        provider.complete(order, value);
-        soon().until(() -> inbox.search(order).entries().stream()
-                .anyMatch(entry -> entry instanceof Timeline.Received message && message.state() == outcome));
+        String id = provider.complete(order, value);
+        soon().until(() -> app.getBean(Inbox.class)
+                .find(id)
+                .filter(row -> row.state().equals(outcome.name()))
+                .isPresent());
     }
 
     private void chooseReceiver(String order) throws IOException {

@@ -154,7 +154,7 @@ function showWaiting(timeline, order, tokens) {
     const arrived = unfinished.find((message) => answers(message, wait));
     const token = tokens.find(({ subscription }) => subscription === wait.subscription);
     const unanswered = token ? showTokenStatus(token) : showStatus(wait);
-    const status = arrived ? [el("a", { href: "#/" + arrived.row }, "Arrived"), " ", badge(arrived.state, arrived.reason)] : unanswered;
+    const status = arrived ? [el("a", { href: "#/" + arrived.row }, "Arrived"), " ", badge(arrived.state, arrived.reason), token && showTokenStatus(token)] : unanswered;
     return [wait.activity && order.activity(wait.instance, wait.activity), order.link(wait.instance), wait.event + ownKey(wait, order), timeAndAge(wait.since), status];
   };
   const rows = [...waiting.filter(({ optional }) => !optional).map(showWait), ...steps, ...waiting.filter(({ optional }) => optional).map(showWait)];

@@ -8,7 +8,7 @@ import { retryButton } from "./jobs.js";
 import { advise, el, isQueued, sentence, time } from "./page.js";
 import { retrySendButton } from "./sends.js";
 import { awaited, lastEnded, showPlace } from "./status.js";
-import { blockedToken, loadTokens, surplusToken } from "./tokens.js";
+import { blockedToken, loadTokens, secondAnswer, surplusToken } from "./tokens.js";
 
 /** The most unfinished messages whose details are loaded, most urgent first. */
 const MAX_MESSAGES = 5;
@@ -23,6 +23,7 @@ const VERDICTS = [
   surplusToken,
   missedMessage,
   lateMessage,
+  secondAnswer,
   parkedMessage,
   failingMessage,
   failedJob,
@@ -202,17 +203,23 @@ function finishedMessage({ waiting, entries, order }) {
  * @param {Facts} facts
  * @returns {Verdict | undefined}
  */
-function overdueMessage({ waiting, order, doubts }) {
+function overdueMessage({ waiting, entries, order, doubts }) {
   const wait = waiting.find(({ overdue }) => overdue);
   if (!wait) {
     return undefined;
   }
-  const mayHaveArrived = doubts.length > 0 || wait.correlationKey === undefined;
+  // Either a loop's next round, or a second token that began to wait only after the delivery.
+  const earlier = entries
+    .filter((entry) => entry.kind === "DELIVERED")
+    .filter(({ instance, activity }) => instance === wait.instance && activity === wait.activity)
+    .findLast(({ row }) => entries.some((entry) => entry.kind === "RECEIVED" && entry.row === row && answers(entry, wait)));
+  const mayHaveArrived = earlier !== undefined || doubts.length > 0 || wait.correlationKey === undefined;
   return {
     why: [`The ${nameOf(wait, order)} has been overdue since `, time(wait.expectedBy ?? wait.since), "."],
     next: [
       wait.correlationKey === undefined && "Its key is not known, so look for it among the unfinished messages first. ",
-      "Ask its publisher. ",
+      earlier && ["This activity already got such a message at ", time(earlier.at), ". If the order needs only one, end this wait in Flowable, because another would book it twice. "],
+      earlier ? "Otherwise ask its publisher. " : "Ask its publisher. ",
       session.mayEdit ? "If the event has happened, you can enter the message." : "Entering it here needs a write role and flowable.pubsub.admin.show-payload.",
     ],
     advised: !mayHaveArrived && enterButton(wait),

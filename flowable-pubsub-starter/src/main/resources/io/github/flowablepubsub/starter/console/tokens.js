@@ -1,8 +1,9 @@
 /** Double tokens: the order page's verdicts on them, their removal, and the delivery to one of several receivers. */
 import { change, mainButton, report } from "./actions.js";
 import { get, query, session } from "./api.js";
+import { nameOf, openLink } from "./arrivals.js";
 import { count, el, errorText, time } from "./page.js";
-import { messageName } from "./repair.js";
+import { act, messageName } from "./repair.js";
 
 const NEEDS_ROLE = "Removing a token needs a write role.";
 
@@ -48,7 +49,7 @@ export function surplusToken({ tokens, messages }) {
     return undefined;
   }
   const { why, risk } = describeToken(token);
-  const advice = token.leftBehindAt ? "Unless that is intended, remove it." : ["Unless that is intended, remove the newest, which has waited since ", time(token.since), "."];
+  const advice = token.leftBehindAt ? "Unless that is intended, remove the token." : ["Unless that is intended, remove the newest, which has waited since ", time(token.since), "."];
   return { why, next: [risk, " ", session.mayRemoveTokens ? advice : NEEDS_ROLE], advised: removeButton(token) };
 }
 
@@ -60,6 +61,30 @@ export function surplusToken({ tokens, messages }) {
 export function blockedToken({ tokens }) {
   const token = tokens.find(({ obstacle }) => obstacle);
   return token && { why: describeToken(token).why, next: [describeToken(token).risk, ` ${token.obstacle}.`] };
+}
+
+/**
+ * An ambiguous message that stays parked after a like one was delivered. Each token may have sent a request, and got an answer.
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+export function secondAnswer({ messages, entries, order }) {
+  /** @param {MessageDetails} message */
+  const wasOvertaken = ({ event, correlationKey, receivedAt }) =>
+    entries
+      .filter((entry) => entry.kind === "DELIVERED")
+      .filter((delivery) => delivery.event === event && Date.parse(delivery.at) > Date.parse(receivedAt))
+      .some(({ row }) => entries.some((entry) => entry.kind === "RECEIVED" && entry.row === row && entry.correlationKey === correlationKey));
+  const message = messages.find((each) => each.state === "PARKED" && each.reason === "AMBIGUOUS" && wasOvertaken(each));
+  if (!message) {
+    return undefined;
+  }
+  return {
+    why: `The ${nameOf(message, order)} is parked, and another with its key has been delivered since.`,
+    next: "Compare the two. If both report the same event, discard this one: delivering it would book the event twice.",
+    advised: session.mayWrite && !message.candidates?.length && el("button", { click: () => act("discard", message) }, "Discard the message"),
+    actions: openLink(message),
+  };
 }
 
 /**
@@ -112,7 +137,7 @@ function confirmDelivery(message, receiver, tokens) {
   const others = twins.length === 1 ? "the other token" : `the ${count(twins.length, "other token")}`;
   const remove = el("input", { type: "checkbox", checked: offered });
   const content = [
-    el("p", {}, `Only this receiver gets it: ${receiver}`),
+    el("p", {}, "Only this receiver gets it. ", el("small", { class: "quiet" }, `Execution ${receiver}`)),
     own?.leftBehindAt && el("p", { class: "notice" }, describeToken(own).risk),
     offered && el("label", { class: "check" }, remove, `Remove ${others}, with any timers and jobs`),
     twins.length > 0 &&
