@@ -98,7 +98,7 @@ type Entry = { at: string } & (
   | { kind: "FIRED" | "COMPLETED"; instance: string; activity: string }
   | { kind: "MISSED"; row: number; event: string; instance: string; activity: string }
   | { kind: "RECEIVED"; row: number; channel: string; event?: string; messageName?: string; correlationKey?: string; state: string; reason?: string }
-  | { kind: "DELIVERED"; event?: string; instance: string; activity?: string }
+  | { kind: "DELIVERED"; row: number; event?: string; instance: string; activity?: string }
   | { kind: "SENT"; channel: string; event: string; instance: string; activity: string }
   | { kind: "UNCONFIRMED"; event: string; instance: string; activity: string }
   | { kind: "ACTION"; audit: AuditEntry }
