@@ -653,6 +653,7 @@
                 <include>**/operations/AuditOperation.java</include>
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
+                <include>**/operations/DoubleToken.java</include>
                 <include>**/operations/FailedJob.java</include>
                 <include>**/operations/FailedJobs.java</include>
                 <include>**/operations/FailedMessages.java</include>
@@ -664,6 +665,7 @@
                 <include>**/operations/InboxSelection.java</include>
                 <include>**/operations/InstanceStatus.java</include>
                 <include>**/operations/PubSubInboxService.java</include>
+                <include>**/operations/RemovalResult.java</include>
                 <include>**/operations/RepairResult.java</include>
                 <include>**/operations/RetentionSettings.java</include>
                 <include>**/operations/Sends.java</include>
