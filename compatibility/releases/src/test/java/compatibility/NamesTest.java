@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,26 @@ class NamesTest {
     @Test
     void olderReleasesNamesAreKept() throws IOException {
         assertKept(Files.readAllLines(NAMES));
+    }
+
+    /** A route that the probe leaves out could disappear unnoticed. */
+    @Test
+    void theProbeCallsEveryDocumentedRoute() throws IOException {
+        List<String> routes = new ArrayList<>();
+        for (String line : Release.CURRENT.read("docs/operations.md").lines().toList()) {
+            if (line.matches("\\| `(GET|POST)\\b.*")) {
+                String method = line.startsWith("| `GET") ? "GET" : "POST";
+                Pattern.compile("`(?:GET|POST)? ?([^`]*)`")
+                        .matcher(line.split("\\|")[1])
+                        .results()
+                        .map(path -> path.group(1).replace("KEY", "orders").replaceAll("[A-Z]{2,}", "ID"))
+                        .forEach(path -> routes.add(method + " pubsubinbox" + path + " 200"));
+            }
+        }
+        assertThat(routes).hasSizeGreaterThanOrEqualTo(40);
+        assertThat(routes.stream().filter(route -> !current.contains(route)))
+                .as("routes that the probe has not called with success")
+                .isEmpty();
     }
 
     private static void assertKept(List<String> released) {
