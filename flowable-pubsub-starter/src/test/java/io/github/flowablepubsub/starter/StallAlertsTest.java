@@ -11,9 +11,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.grpc.Status;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -199,6 +201,7 @@ class StallAlertsTest {
                 await().until(() -> inbox.park(inbox.get(row).orElseThrow().seen(), "erika", "ask the carrier")
                         instanceof RepairResult.Done);
             }
+            case SUBSCRIPTION_GONE -> enterForAWaitThatEnds();
             case FILTERED -> {
                 app.inbound(", 'eventFilter': [{'path': '/auftragId'}]");
                 app.order(WAIT);
@@ -291,6 +294,30 @@ class StallAlertsTest {
         };
         app.order(WAIT, BILL);
         receive(options, "paid", "{'auftragId': '1'}");
+    }
+
+    private static void enterForAWaitThatEnds() {
+        app.inbound("");
+        var inbox = app.runtime.inbox();
+        var instances = app.engine.getRuntimeService();
+        String instance = app.order(WAIT);
+        String wait = instances
+                .createEventSubscriptionQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId();
+        MessageDraft draft =
+                inbox.draft(instance, wait, app.channel(), Map.of()).orElseThrow();
+        inbox.pause(app.channel(), ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+        inbox.enter(
+                app.channel(),
+                draft.id(),
+                draft.body().getBytes(StandardCharsets.UTF_8),
+                draft.attributes(),
+                "erika",
+                "paid in cash");
+        instances.deleteProcessInstance(instance, "cancelled");
+        inbox.resume(app.channel(), "erika", null);
     }
 
     private static void hang() {
