@@ -9,6 +9,7 @@ import io.github.flowablepubsub.reading.Source;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +43,7 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
                 values.put(Source.of(condition.path().get(0)), condition.in().get(0));
             }
         }
-        ChannelConfig.KeyDetection detection = channel.channelEventKeyDetection();
-        if (channel.eventKeyAttribute() != null) {
-            values.put(new Source(channel.eventKeyAttribute(), null), key);
-        } else if (detection != null && detection.location(xml) != null) {
-            values.put(new Source(null, detection.location(xml)), key);
-        }
+        keySource(channel).ifPresent(source -> values.put(source, key));
         ChannelConfig.TenantDetection tenant = channel.channelEventTenantIdDetection();
         String tenantPath = tenant == null ? null : xml ? tenant.xPathExpression() : tenant.jsonPointerExpression();
         if (channel.tenantIdAttribute() != null) {
@@ -67,6 +63,27 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
             }
         });
         return new ExampleMessage(key, attributes, isReadByBean(channel) ? null : write(channel, body));
+    }
+
+    /** Returns whether the channel's filter drops every message with this event key. */
+    static boolean isFiltered(ChannelConfig channel, String eventKey) {
+        return channel.eventFilter().stream()
+                .filter(condition -> condition.in() != null && !condition.in().contains(eventKey))
+                .anyMatch(condition -> keySource(channel)
+                        .equals(Optional.of(Source.of(condition.path().get(0)))));
+    }
+
+    /** Returns where the event key is, in the form of a filter's path. */
+    private static Optional<Source> keySource(ChannelConfig channel) {
+        if (channel.eventKeyAttribute() != null) {
+            return Optional.of(new Source(channel.eventKeyAttribute(), null));
+        }
+        return Optional.ofNullable(channel.channelEventKeyDetection())
+                .map(detection -> detection.location(channel.deserializerType().equals("xml")))
+                .map(location -> location.child() == null
+                        ? location
+                        : Location.at("/" + location.child().replace("~", "~0").replace("/", "~1")))
+                .map(location -> new Source(null, location));
     }
 
     private static Object value(EventPayload field) {

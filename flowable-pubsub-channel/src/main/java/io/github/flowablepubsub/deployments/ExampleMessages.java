@@ -3,8 +3,10 @@ package io.github.flowablepubsub.deployments;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.Deployed;
+import io.github.flowablepubsub.modelcheck.EventFile;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -25,14 +27,40 @@ public final class ExampleMessages {
         deployed = reader.read(reader.list());
     }
 
-    /** Returns a message for each event that is expected on a subscription, which is given by its short name. */
+    /** Returns a message for each event that may come through a subscription, which is given by its short name. */
     public List<ExampleMessage> of(String subscription) {
         return deployed.channels(Inbound.class)
-                .filter(channel -> channel.config().subscriptions().stream()
-                        .anyMatch(name -> name.equals(subscription) || name.endsWith("/" + subscription)))
-                .flatMap(channel -> deployed.expectedEvents(channel).stream()
-                        .map(event -> ExampleMessage.of(channel.config(), event)))
+                .filter(channel -> reads(channel, subscription))
+                .flatMap(channel -> events(channel).map(event -> ExampleMessage.of(channel.config(), event)))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether the deployed files leave open if an event comes through this subscription or through another. */
+    public boolean isGuess(String subscription, String eventKey) {
+        List<Inbound> candidates = deployed.channels(Inbound.class)
+                .filter(channel ->
+                        events(channel).anyMatch(event -> event.origin().key().equals(eventKey)))
+                .toList();
+        boolean fixed = candidates.stream()
+                .anyMatch(channel ->
+                        reads(channel, subscription) && channel.config().onlyEvent() != null);
+        return !fixed
+                && candidates.stream()
+                                .flatMap(channel -> channel.config().subscriptions().stream())
+                                .distinct()
+                                .count()
+                        > 1;
+    }
+
+    private Stream<EventFile> events(Inbound channel) {
+        return deployed.expectedEvents(channel).stream()
+                .filter(event -> !ExampleMessage.isFiltered(
+                        channel.config(), event.origin().key()));
+    }
+
+    private static boolean reads(Inbound channel, String subscription) {
+        return channel.config().subscriptions().stream()
+                .anyMatch(name -> name.equals(subscription) || name.endsWith("/" + subscription));
     }
 }

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.deployments.ExampleMessages;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.operations.EditPreview;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -75,5 +76,35 @@ class ExampleMessagesTest extends SharedShop {
 
         assertThat(example.body()).isNull();
         assertThat(example.attributes()).containsEntry("type", "paid");
+    }
+
+    @Test
+    void anEventThatFitsTwoChannelsIsAGuess() {
+        ExampleMessages examples = withSecondChannel("'eventKeyAttribute': 'type'");
+
+        assertThat(examples.isGuess("in-sub", "paid")).isTrue();
+        assertThat(examples.isGuess("other-sub", "paid")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'eventKeyAttribute': 'type', 'eventFilter': [{'path': 'attribute:type', 'in': ['shipped']}]",
+                "'channelEventKeyDetection': {'jsonField': 'type'}, 'eventFilter': [{'path': '/type', 'in': ['shipped']}]"
+            })
+    void aChannelThatFiltersAnEventIsNotPairedWithIt(String options) {
+        ExampleMessages examples = withSecondChannel(options);
+
+        assertThat(examples.of("other-sub")).isEmpty();
+        assertThat(examples.isGuess("in-sub", "paid")).isFalse();
+    }
+
+    private static ExampleMessages withSecondChannel(String options) {
+        shop.deploy(
+                PAID,
+                order(waitFor("wait")),
+                inbound("in", ", 'eventKeyAttribute': 'type'"),
+                inbound("other", "," + options));
+        return new ExampleMessages(shop.node.engine);
     }
 }

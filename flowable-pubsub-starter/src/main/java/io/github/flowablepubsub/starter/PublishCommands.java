@@ -62,20 +62,27 @@ final class PublishCommands {
         }
         try {
             ExampleMessages examples = new ExampleMessages(running);
-            urls.forEach((subscription, url) -> log(subscription, url, examples.of(subscription)));
+            urls.forEach((subscription, url) -> log(subscription, url, examples));
         } catch (RuntimeException e) {
             log.debug("Can't read the deployed definitions", e);
-            urls.forEach((subscription, url) -> log(subscription, url, List.of()));
+            urls.forEach(PublishCommands::logWithoutEvent);
         }
     }
 
-    private static void log(String subscription, String url, List<ExampleMessage> examples) {
+    private static void logWithoutEvent(String subscription, String url) {
+        log.info("Publish to subscription {} with: {}", subscription, command(url, Map.of(), null));
+    }
+
+    private static void log(String subscription, String url, ExampleMessages deployed) {
+        List<ExampleMessage> examples = deployed.of(subscription);
         if (examples.isEmpty()) {
-            log.info("Publish to subscription {} with: {}", subscription, command(url, Map.of(), null));
+            logWithoutEvent(subscription, url);
         }
         for (ExampleMessage example : examples) {
             log.info(
-                    "Publish event {} to subscription {} with: {}",
+                    deployed.isGuess(subscription, example.eventKey())
+                            ? "Event {} fits several subscriptions. If yours comes through {}, publish it with: {}"
+                            : "Publish event {} to subscription {} with: {}",
                     Texts.printable(example.eventKey()),
                     subscription,
                     command(url, example.attributes(), example.body()));
