@@ -5,7 +5,6 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.starter.endpoint.InboxAccess;
 import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
 import io.github.flowablepubsub.starter.endpoint.InboxRequests;
-import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
@@ -13,8 +12,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
@@ -38,11 +35,7 @@ public class InboxEndpointAutoConfiguration {
     @Bean
     OperationInvokerAdvisor pubSubInboxRequests(PubSubProperties properties, Environment environment) {
         InboxAccess access = InboxAccess.of(properties.admin());
-        List<String> exposed = Binder.get(environment)
-                .bind("management.endpoints.web.exposure.include", Bindable.listOf(String.class))
-                .orElseGet(List::of);
-        if (access.equals(InboxAccess.WITHOUT_ROLES)
-                && exposed.stream().anyMatch(id -> id.equals("*") || id.equalsIgnoreCase(InboxEndpoint.ID))) {
+        if (access.equals(InboxAccess.WITHOUT_ROLES) && ConsoleAddress.isExposed(environment)) {
             LoggerFactory.getLogger(InboxEndpoint.class)
                     .warn(
                             "Every user who reaches /actuator/pubsubinbox can retry and discard messages, while edit and pause are refused. Set flowable.pubsub.admin.read-roles and flowable.pubsub.admin.write-roles");

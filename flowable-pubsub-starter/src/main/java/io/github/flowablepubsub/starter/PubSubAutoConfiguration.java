@@ -140,6 +140,12 @@ public class PubSubAutoConfiguration {
         return new PubSubLifecycle(configurator, engine);
     }
 
+    /** Logs where the console is. It is declared here, because it also reports that Actuator is missing. */
+    @Bean
+    ConsoleAddress pubSubConsoleAddress(ConfigurableApplicationContext context, PubSubProperties properties) {
+        return new ConsoleAddress(context, properties.admin());
+    }
+
     /** Keeps an application that only works on messages from exiting. */
     @Bean
     KeepAlive pubSubKeepAlive(PubSubProperties properties, ProcessEngine engine) {

@@ -33,6 +33,7 @@ class LocalModeTest {
                 Map.of(),
                 "flowable.pubsub.embedded.enabled=true",
                 "flowable.pubsub.embedded.http-port=0",
+                "management.endpoints.web.exposure.include=pubsubinbox",
                 "flowable.pubsub.auto-create.topics.audit-log=orders")) {
             app.context()
                     .getBean(RuntimeService.class)
@@ -57,6 +58,11 @@ class LocalModeTest {
             app.inbound("typed", ", \"eventKeyAttribute\": \"event type\"");
             await().until(() -> log.getAll()
                     .contains("/topics/typed?event+type=auftragAbgeschlossen' -d '{\"auftragId\":\"4711\"}'"));
+            assertThat(log)
+                    .contains(
+                            "Publish event auftragAbgeschlossen to subscription auftrag-abgeschlossen",
+                            "If yours comes through typed, publish it with",
+                            "The Pub/Sub console is not served. It needs spring-boot-starter-actuator and a running web server");
         }
         assertThatThrownBy(() -> post(url, "{}")).isInstanceOf(IOException.class);
     }

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flowable.eventregistry.api.EventRepositoryService;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -164,10 +169,12 @@ class InboxEndpointTest {
     }
 
     @Test
-    void looksAndActs() {
+    void looksAndActs() throws IOException {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             List<InboxMessage> parked = parked(app, 4);
             InboxMessage first = parked.get(0);
+            assertHasDocumentedFields(ok(app, "?state=PARKED&limit=1", null), "json: list");
+            assertHasDocumentedFields(ok(app, "/" + first.id(), null), "json: message");
             assertThat(ok(app, "?limit=1&reason=NO_MATCH", null))
                     .contains(
                             "\"messageId\":\"" + first.messageId() + "\"",
@@ -206,6 +213,19 @@ class InboxEndpointTest {
                     "{\"actor\": \"erika\", \"why\": \"alle\", \"channel\": \"c\", \"state\": \"PARKED\", \"max\": 2}";
             assertThat(ok(app, "/discard", all))
                     .contains("\"done\":2", "\"next\":" + parked.get(2).id());
+        }
+    }
+
+    private static void assertHasDocumentedFields(String response, String marker) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        assertHasFields(json.readTree(response), json.readTree(Manual.snippet("operations.md", marker)));
+    }
+
+    private static void assertHasFields(JsonNode actual, JsonNode documented) {
+        assertThat(actual.getNodeType()).as("the type of %s", documented).isEqualTo(documented.getNodeType());
+        documented.properties().forEach(field -> assertHasFields(actual.path(field.getKey()), field.getValue()));
+        if (documented.has(0)) {
+            assertHasFields(actual.path(0), documented.get(0));
         }
     }
 
@@ -399,10 +419,39 @@ class InboxEndpointTest {
     }
 
     @Test
-    void itIsNotExposedUnlessTheAppSaysSo() {
-        try (ConfigurableApplicationContext app = run("--management.endpoints.web.exposure.include=health")) {
+    @ExtendWith(OutputCaptureExtension.class)
+    void itIsNotExposedUnlessTheAppSaysSo(CapturedOutput output) {
+        try (ConfigurableApplicationContext app = run(
+                "--management.endpoints.web.exposure.include=health",
+                "--logging.level.io.github.flowablepubsub.starter=info")) {
             assertThat(http(app, "", null).statusCode()).isEqualTo(404);
             assertThat(http(app, "/console", null).statusCode()).isEqualTo(404);
+            assertThat(output).doesNotContain("Pub/Sub console");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("extended")
+    @ValueSource(
+            strings = {
+                "--spring.mvc.servlet.path=/api --management.endpoints.web.base-path=/manage",
+                "--management.server.port=0 --management.server.address=127.0.0.1 --management.server.base-path=/ops"
+            })
+    @ExtendWith(OutputCaptureExtension.class)
+    void theLoggedAddressLeadsToTheConsole(String options, CapturedOutput output) throws Exception {
+        String common =
+                EXPOSED + " --logging.level.io.github.flowablepubsub.starter=info --server.servlet.context-path=/shop ";
+        try (ConfigurableApplicationContext app = run((common + options).split(" "))) {
+            assertThat(app.isRunning()).isTrue();
+            List<URI> logged = Pattern.compile("The Pub/Sub console is at (\\S+)")
+                    .matcher(output)
+                    .results()
+                    .map(line -> URI.create(line.group(1)))
+                    .toList();
+            assertThat(logged).singleElement().extracting(URI::getHost).isEqualTo("127.0.0.1");
+            assertThat(HTTP.send(HttpRequest.newBuilder(logged.get(0)).build(), BodyHandlers.ofString())
+                            .body())
+                    .contains("console.js");
         }
     }
 
@@ -451,6 +500,8 @@ class InboxEndpointTest {
                     "/channels/c/preview",
                     "/channels/c/enter",
                     "/waits/1/draft",
+                    "/waits/1/remove",
+                    "/1/deliver-and-remove",
                     "/channels/any/pause",
                     "/channels/any/resume")) {
                 HttpResponse<String> response = http(app, path, "{\"actor\": \"erika\", \"why\": \"test\"}");
