@@ -7,8 +7,11 @@ import com.google.common.collect.ObjectArrays;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
@@ -27,6 +30,8 @@ abstract class ConsoleFixture {
 
     /** The console's address, with erika's credentials. */
     String page;
+
+    private int visits;
 
     /** Returns the sample without its story, and with these further beans. */
     static SpringApplicationBuilder withoutStory(Map<String, Object> furtherBeans) {
@@ -56,6 +61,22 @@ abstract class ConsoleFixture {
 
     final String host() {
         return "127.0.0.1:" + app.getEnvironment().getProperty("local.server.port");
+    }
+
+    /** Shows a view anew, without loading the page. */
+    final String show(String view, String regex) throws IOException {
+        browser.run("document.querySelector('main').replaceChildren(); location.hash = '" + view
+                + (view.contains("?") ? "&" : "?") + "visit=" + ++visits + "'");
+        browser.textWith(regex);
+        soon().pollInterval(Duration.ofMillis(20))
+                .until(() -> browser.run("return document.querySelector('[aria-busy]')") == null);
+        return browser.textWith(regex);
+    }
+
+    @SuppressWarnings("unchecked")
+    final List<String> texts(String selector) {
+        return (List<String>) Objects.requireNonNull(browser.run("return [...document.querySelectorAll(`" + selector
+                + "`)].map(each => each.innerText.replace(/\\s+/g, ' ').trim())"));
     }
 
     static ConditionFactory soon() {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.flowable.engine.ManagementService;
@@ -79,7 +78,6 @@ class IncidentTest extends ConsoleFixture {
     private final Map<List<String>, Exception> failures = new ConcurrentHashMap<>();
 
     private RuntimeService runtime;
-    private int visits;
 
     @BeforeAll
     void setUp() {
@@ -176,25 +174,9 @@ class IncidentTest extends ConsoleFixture {
         });
     }
 
-    /** Shows a view anew, without loading the page. */
-    private String open(String view, String regex) throws IOException {
-        browser.run("document.querySelector('main').replaceChildren(); location.hash = '" + view
-                + (view.contains("?") ? "&" : "?") + "visit=" + ++visits + "'");
-        browser.textWith(regex);
-        soon().pollInterval(Duration.ofMillis(20))
-                .until(() -> browser.run("return document.querySelector('[aria-busy]')") == null);
-        return browser.textWith(regex);
-    }
-
     private String diagnosis(String claim) throws IOException {
-        open("/search?q=" + claim, "Timeline");
+        show("/search?q=" + claim, "Timeline");
         return texts(".diagnosis").get(0);
-    }
-
-    @SuppressWarnings("unchecked")
-    private List<String> texts(String selector) {
-        return (List<String>) Objects.requireNonNull(browser.run("return [...document.querySelectorAll(`" + selector
-                + "`)].map(each => each.innerText.replace(/\\s+/g, ' ').trim())"));
     }
 
     private void press(String text) {
@@ -274,7 +256,7 @@ class IncidentTest extends ConsoleFixture {
     @Order(5)
     void theRealWaitComesFirst_andThePageFollowsTheOrder() throws IOException {
         String instance = startClaim("CLM-5001");
-        assertThat(open("/search?q=CLM-5001", "Timeline"))
+        assertThat(show("/search?q=CLM-5001", "Timeline"))
                 .contains("Motor claim began to wait for the user task “Review the claim”");
         assertThat(texts("[aria-label='Waiting now'] tbody th")).containsExactly("Review the claim", "Claim withdrawn");
 
@@ -291,7 +273,7 @@ class IncidentTest extends ConsoleFixture {
                 .getId());
         runtime.setVariable(instance, "claim", "CLM-6001");
 
-        open(
+        show(
                 "/" + assess("CLM-6001", MessageState.WAITING).id(),
                 "Waiting with a null key.*has the value CLM-6001 now");
         runtime.deleteProcessInstance(instance, "withdrawn");
@@ -328,10 +310,10 @@ class IncidentTest extends ConsoleFixture {
                 .filteredOn(entry -> entry.action().equals("ENTER"))
                 .hasSize(1);
 
-        open("/" + assess("CLM-7001", MessageState.WAITING).id(), "erika entered a message with this event and key");
+        show("/" + assess("CLM-7001", MessageState.WAITING).id(), "erika entered a message with this event and key");
         browser.wholePictures("message-real");
         browser.click(By.linkText("Open the entered message"));
-        browser.textWith("It was delivered at .* erika entered it at");
+        browser.textWith("It was delivered at .*\\serika entered it at");
     }
 
     @Test
@@ -358,9 +340,9 @@ class IncidentTest extends ConsoleFixture {
 
         // A browser's own bars take about 130 of the screen's 768 pixels.
         browser.look(1366, 640, "light");
-        assertThat(open("/overview", "Problems.*Inbound channels")).doesNotContain("Wrapper text", "No instance waits");
+        assertThat(show("/overview", "Problems.*Inbound channels")).doesNotContain("Wrapper text", "No instance waits");
         assertThat(browser.run("return document.documentElement.scrollHeight")).isEqualTo(640L);
-        browser.picture("console", 560);
+        browser.picture("console", 572);
         assertThat(texts(".counts .needed"))
                 .containsExactly("2 Parked", "6 Failing", "6 Failed jobs", "2 Overdue", "1 Suspended");
         assertThat(texts(".counts a:not(.needed)")).containsExactly("0 Unsent", "5 Waiting messages");
@@ -400,13 +382,13 @@ class IncidentTest extends ConsoleFixture {
                 "Overdue", "2 overdue instances.*CLM-8301",
                 "Suspended", "1 suspended instance.*Motor claim");
         for (var list : lists.entrySet()) {
-            open("/overview", "Problems");
+            show("/overview", "Problems");
             browser.click(By.xpath("//ul[@aria-label='Counts']//a[contains(., '%s')]".formatted(list.getKey())));
             browser.textWith(list.getValue());
             browser.wholePictures("list-" + list.getKey().replace(' ', '-'));
         }
 
-        open("/messages?state=PARKED", "\n2 messages\n");
+        show("/messages?state=PARKED", "\n2 messages\n");
         assertThat(texts("main .brief")).hasSize(2).anyMatch(error -> error.contains("JSON"));
         browser.wholePictures("messages-errors");
         browser.click(By.xpath("//select[@name='newerThan']/option[text()='1 hour']"));
@@ -418,7 +400,7 @@ class IncidentTest extends ConsoleFixture {
     @Order(10)
     void markupInAnEnteredMessageStaysText() throws IOException {
         String instance = review(startClaim("<i>CLM</i>-9001"));
-        open("/search?q=" + instance, "Timeline");
+        show("/search?q=" + instance, "Timeline");
         press("Enter the message damageAssessed for <i>CLM</i>-9001");
         press("Preview");
         browser.textWith("Matches <i>CLM</i>-9001");
@@ -444,7 +426,7 @@ class IncidentTest extends ConsoleFixture {
                         """)
                 .deploy();
         soon().until(() -> inbox.inboundChannels().contains(new ChannelId("assessors", "")));
-        open("/waiting", "Longest-waiting");
+        show("/waiting", "Longest-waiting");
         press("Enter the message damageAssessed for CLM-3001");
         browser.textWith("already in the inbox, and is parked.*have the format xml");
         browser.click(By.xpath("//dialog//option[text()='claims']"));
@@ -466,7 +448,7 @@ class IncidentTest extends ConsoleFixture {
     @Test
     @Order(12)
     void anEditThatRemovesTheKeyIsWarnedOf() throws IOException {
-        open("/" + assess("CLM-9101", MessageState.WAITING).id(), "Edit and retry");
+        show("/" + assess("CLM-9101", MessageState.WAITING).id(), "Edit and retry");
         press("Edit and retry");
         browser.type(By.name("payload"), Keys.chord(Keys.CONTROL, "a") + "{\"type\": \"damageAssessed\"}");
         press("Preview");
@@ -496,13 +478,13 @@ class IncidentTest extends ConsoleFixture {
                 .retryTimeout(Duration.ofHours(1))
                 .fail();
 
-        open("/overview", "Failed job: Being retried\\s+The fraud service is unavailable\\s+Check for fraud");
-        open("/jobs", "Glass claim");
+        show("/overview", "Failed job: Being retried\\s+The fraud service is unavailable\\s+Check for fraud");
+        show("/jobs", "Glass claim");
         browser.run("document.querySelectorAll('.unfold').forEach(button => button.click())");
         browser.textWith("refused fay@example.com.*CLM-9201");
         browser.wholePictures("jobs-unfolded");
 
-        open("/overview", "Glass claim");
+        show("/overview", "Glass claim");
         press("Retry all: Check for fraud in Glass claim");
         browser.click(By.cssSelector("dialog button.main"));
         browser.textWith("1 job was retried");

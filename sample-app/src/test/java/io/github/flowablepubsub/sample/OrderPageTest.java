@@ -217,7 +217,7 @@ class OrderPageTest extends ConsoleFixture {
                         "each.cells[0].textContent + ' ' + each.cells[1].textContent"))
                 .containsExactly("Order fulfilment SO-1001", "Shipping called by Order fulfilment SO-1001");
         Accessibility.check(browser);
-        browser.picture("console-order", 1000);
+        browser.picture("console-order", 986);
         browser.wholePictures("order");
     }
 

@@ -98,7 +98,6 @@ class StandstillTest extends ConsoleFixture {
     private final Map<String, String> failing = new ConcurrentHashMap<>();
 
     private RuntimeService runtime;
-    private int visits;
 
     @BeforeAll
     void setUp() {
@@ -170,23 +169,13 @@ class StandstillTest extends ConsoleFixture {
         return parcel(order, message -> message.state() == state);
     }
 
-    /** Shows a view anew, without loading the page. */
-    private String open(String view, String regex) throws IOException {
-        browser.run("document.querySelector('main').replaceChildren(); location.hash = '" + view
-                + (view.isEmpty() ? "/overview" + ++visits : (view.contains("?") ? "&" : "?") + "visit=" + ++visits)
-                + "'");
-        browser.textWith(regex);
-        soon().until(() -> browser.run("return document.querySelector('[aria-busy]')") == null);
-        return browser.textWith(regex);
-    }
-
     private String firstSentence(String order) throws IOException {
-        open("/search?q=" + order, "Timeline");
+        show("/search?q=" + order, "Timeline");
         return String.valueOf(browser.run("return document.querySelector('h2 + * > p').textContent"));
     }
 
     private String verdict() throws IOException {
-        open("", "Inbound channels");
+        show("/overview", "Inbound channels");
         return String.valueOf(
                 browser.run("return [...document.querySelectorAll('.counts .needed, .incident .diagnosis')]"
                         + ".map(each => each.textContent).join(', ')"));
@@ -218,7 +207,7 @@ class StandstillTest extends ConsoleFixture {
         assertThat(verdict()).isEqualTo("1 Overdue, 1 Suspended");
 
         inbox.pause(new ChannelId("orderUpdates", ""), ChannelPause.Scope.DELIVERY, "kermit", "maintenance");
-        open("", "Channel orderUpdates is paused.*maintenance.*orderUpdates Paused");
+        show("/overview", "Channel orderUpdates is paused.*maintenance.*orderUpdates Paused");
         browser.wholePictures("overview-paused");
         InboxMessage held = parcel("RMA-1001", MessageState.OPEN);
         assertThat(firstSentence("RMA-1001"))
@@ -254,7 +243,7 @@ class StandstillTest extends ConsoleFixture {
         pressAndConfirm(".diagnosis button", "The job was retried");
         soon().until(() -> inbox.sends(1).channels().get(0).deadLettered() == 1);
         assertThat(verdict()).isEqualTo("1 Unsent");
-        open("/sends", "1 unsent event.*Dead-lettered refunded to customers for RMA-1001");
+        show("/sends", "1 unsent event.*Dead-lettered refunded to customers for RMA-1001");
         browser.wholePictures("sends");
         assertThat(firstSentence("RMA-1001"))
                 .isEqualTo("Sending refunded to customers has failed, and is out of retries.");
@@ -291,7 +280,7 @@ class StandstillTest extends ConsoleFixture {
                     .doesNotContain("DOWN", "The bank");
         }
 
-        assertThat(open("", "3\\s+Failed job: Out of retries.*Refund\\s+Parcel return"))
+        assertThat(show("/overview", "3\\s+Failed job: Out of retries.*Refund\\s+Parcel return"))
                 .contains("ConnectException The bank refused RMA-2001")
                 .doesNotContain("Wrapper text");
         browser.click(By.className("unfold"));
@@ -303,7 +292,7 @@ class StandstillTest extends ConsoleFixture {
         pressAndConfirm(".members li:last-child button", "The job was retried.*2\\s+Failed jobs");
         pressAndConfirm("[aria-label='Retry all: Refund in Parcel return']", "2 jobs were retried");
         soon().until(() -> inbox.failedJobs(1).counts().total() == 0);
-        open("/audit", "erika retried 2 jobs");
+        show("/audit", "erika retried 2 jobs");
     }
 
     @Test
@@ -313,7 +302,7 @@ class StandstillTest extends ConsoleFixture {
         startReturn("RMA-1125");
         long early = parcel("RMA-1125", MessageState.WAITING).id();
 
-        assertThat(open("/" + early, "RMA-1125 has an instance of its own.*Parcel return is running, at Approve"))
+        assertThat(show("/" + early, "RMA-1125 has an instance of its own.*Parcel return is running, at Approve"))
                 .doesNotContain("RMA-1025", "Edit to this key");
         browser.wholePictures("message-early");
         browser.click(By.xpath("//button[text()='Edit and retry']"));
@@ -324,8 +313,8 @@ class StandstillTest extends ConsoleFixture {
         browser.type(By.name("why"), "wrong label\n");
         browser.textWith("The message was edited and retried");
 
-        open("/search?q=RMA-1125", "erika edited a message of this key to another key: wrong label .*new key RMA-1025");
-        open("/search?q=RMA-1025", "erika edited and retried the message: wrong label .*key RMA-1125");
+        show("/search?q=RMA-1125", "erika edited a message of this key to another key: wrong label .*new key RMA-1025");
+        show("/search?q=RMA-1025", "erika edited and retried the message: wrong label .*key RMA-1125");
     }
 
     @Test
@@ -336,12 +325,12 @@ class StandstillTest extends ConsoleFixture {
         parcel("RMA-" + "0123456789".repeat(15), MessageState.WAITING);
 
         for (String view : List.of("/search?q=RMA-1021", "/messages")) {
-            assertThat(open(view, "RMA-1021␣")).doesNotContain("RMA-1021#");
+            assertThat(show(view, "RMA-1021␣")).doesNotContain("RMA-1021#");
         }
         browser.wholePictures("messages-long-key");
         assertThat(browser.run("return document.querySelector('nav [aria-current]').textContent"))
                 .isEqualTo("Messages");
-        assertThat(open("/" + padded, "RMA-1021␣.*Waiting with a similar key")).doesNotContain("RMA-1021#");
+        assertThat(show("/" + padded, "RMA-1021␣.*Waiting with a similar key")).doesNotContain("RMA-1021#");
         browser.wholePictures("message-whitespace");
         browser.click(By.cssSelector("[aria-label='Edit to this key: RMA-1021']"));
         browser.click(By.xpath("//button[text()='Preview']"));
@@ -357,7 +346,7 @@ class StandstillTest extends ConsoleFixture {
             runtime.startProcessInstanceByKey("return", "Shop-" + i, Map.of("rma", "S" + i));
         }
 
-        open("/search?q=Shop-", "More keys have this prefix than these 20");
+        show("/search?q=Shop-", "More keys have this prefix than these 20");
         browser.wholePictures("search-prefix");
         browser.open(page + "/#/search?q=1021");
         assertThat(browser.textWith("no key is “1021” or begins with it.*does not look inside keys"))
@@ -375,7 +364,7 @@ class StandstillTest extends ConsoleFixture {
         assertThat(firstSentence("Walk-in"))
                 .isEqualTo("No message parcelReceived can match, because the instance waits with a null key.");
         browser.wholePictures("order-null-key");
-        open("/waiting", "Walk-in[^\\n]*\\s+Null key");
+        show("/waiting", "Walk-in[^\\n]*\\s+Null key");
         browser.wholePictures("waiting-null-key");
         runtime.deleteProcessInstance(instance, "withdrawn");
     }

@@ -167,6 +167,8 @@ public final class Browser implements AutoCloseable {
 
     /** Takes a picture of the upper part of the page. */
     public void picture(String name, int height) throws IOException {
+        // The pointer of the last click would highlight whatever is under it now.
+        driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
         BufferedImage page = ImageIO.read(new ByteArrayInputStream(driver.getScreenshotAs(OutputType.BYTES)));
         Files.createDirectories(PICTURES);
         BufferedImage part = page.getSubimage(0, 0, page.getWidth(), Math.min(height, page.getHeight()));
