@@ -135,7 +135,7 @@ function showButtons(message) {
 /** @param {MessageDetails} message */
 function showCandidates(message) {
   const items = (message.candidates ?? []).map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
-    const deliver = { click: () => deliverTo(message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
+    const deliver = { class: message.reason === "AMBIGUOUS" && "main", click: () => deliverTo(message, receiver), "aria-label": `Deliver to this one: execution ${receiver}` };
     return el(
       "li",
       {},

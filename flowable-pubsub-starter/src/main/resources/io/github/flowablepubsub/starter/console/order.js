@@ -49,9 +49,8 @@ async function loadOrder(q) {
  */
 async function showFound(q, found, circumstances) {
   const order = orderOf(found.instances);
-  const roots = found.instances.filter(({ id }) => !order.callerOf(id));
   return [
-    el("h2", {}, keyText(order.key ?? (roots.length === 1 ? roots[0].name : q))),
+    el("h2", {}, keyText(order.key ?? titleWithoutKey(q, found, order))),
     showStandstill(found, circumstances, order),
     showSuggestions(found),
     found.entries.length === 0 && showWhatWasSearched(q, found),
@@ -59,6 +58,19 @@ async function showFound(q, found, circumstances) {
     showWaiting(found, order, circumstances.tokens),
     await showHistory(found, order, q),
   ];
+}
+
+/**
+ * The search text, unless that is an instance id or the key of one part of the order. Then the name of its process.
+ * @param {string} q
+ * @param {Timeline} timeline
+ * @param {Order} order
+ */
+function titleWithoutKey(q, { instances, waiting, entries }, order) {
+  const roots = instances.filter(({ id }) => !order.callerOf(id));
+  const delivered = entries.filter((entry) => entry.kind === "RECEIVED").filter(({ state }) => state === "DONE");
+  const isPart = order.instance(q) || [...waiting, ...delivered].some(({ correlationKey }) => correlationKey === q);
+  return isPart && roots.length === 1 ? roots[0].name : q;
 }
 
 /** @param {Timeline} timeline */

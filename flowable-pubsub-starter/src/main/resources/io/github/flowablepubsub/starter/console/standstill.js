@@ -33,8 +33,8 @@ const VERDICTS = [
   nullKey,
   queuedMessage,
   blockedToken,
-  otherMessageThanOverdue,
   finishedMessage,
+  otherMessageThanOverdue,
   overdueMessage,
   ordinaryWait,
   withoutRunningInstance,
@@ -94,7 +94,7 @@ function failure(what, { state, nextAttempt }, retry) {
   if (state === "DEAD_LETTERED") {
     return { why: [what, " has failed, and is out of retries."], next: "Fix the cause below, then retry.", advised: retry };
   }
-  return { why: [what, " has failed, and ", nextAttempt ? ["is retried at ", time(nextAttempt)] : "is being retried", "."], next: "Fix the cause below.", actions: retry };
+  return { why: [what, " has failed, and ", nextAttempt ? ["is retried at ", time(nextAttempt)] : "is being retried", "."], next: "Fix the cause below.", advised: retry };
 }
 
 /** @param {Facts} facts */
