@@ -82,6 +82,7 @@ record ChannelSpec(
                 "consumer": {"maxConcurrentDeliveries": %d, "parallelPullCount": %d, "pauseAtBacklog": %d, "maxOutstandingMessages": %d}
                 """
                         .formatted(cap, streams, pauseAtBacklog, 1000 + revision);
+        more += ", \"eventFilter\": " + RenamedFilterAttribute.filter(revision);
         if (tenants) {
             more += ", \"channelEventTenantIdDetection\": {\"jsonPointerExpression\": \"/tenant\"}";
         }

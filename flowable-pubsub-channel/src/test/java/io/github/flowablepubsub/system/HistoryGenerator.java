@@ -40,6 +40,9 @@ final class HistoryGenerator {
                 scripts.add(SchemaOutage.script(new Script(channel, dice)));
             }
         }
+        if (dice.percent(50)) {
+            scripts.add(RenamedFilterAttribute.script(new Script(dice.oneOf(channels), dice)));
+        }
         if (dice.percent(15)) {
             Script meanwhile = new Script(dice.oneOf(channels), dice);
             meanwhile.publish(meanwhile.burst(3, "ordered", Fault.NONE));

@@ -8,7 +8,7 @@ record Message(String name, Content content, Fault fault) {
     static final String NAME = "name";
 
     Map<String, String> attributes(Content current) {
-        return Map.of(NAME, name, "ref", current.ref());
+        return Map.of(NAME, name, "ref", current.ref(), RenamedFilterAttribute.attributeOf(this), "shop");
     }
 
     @Override

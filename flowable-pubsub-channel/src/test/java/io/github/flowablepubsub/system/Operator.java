@@ -1,13 +1,16 @@
 package io.github.flowablepubsub.system;
 
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +57,23 @@ final class Operator {
                 instanceof RepairResult.Done) {
             reopened(facts, begin);
         }
+    }
+
+    void retryFiltered(ChannelSpec spec, List<MessageFacts> filtered) {
+        List<Long> ids = filtered.stream()
+                .map(facts -> Objects.requireNonNull(facts.row).id())
+                .toList();
+        Instant begin = Instant.now();
+        InboxBulk bulk = inbox.retrySelected(InboxFilter.FILTERED.withChannel(spec.key()), ids, null, ACTOR, WHY);
+        journal.note(bulk.done() + " retried");
+        List<Long> busy = bulk.examples().stream()
+                .filter(RepairResult.Busy.class::isInstance)
+                .map(RepairResult::id)
+                .toList();
+        filtered.stream()
+                .filter(facts ->
+                        !busy.contains(Objects.requireNonNull(facts.row).id()))
+                .forEach(facts -> reopened(facts, begin));
     }
 
     void park(Message message) {

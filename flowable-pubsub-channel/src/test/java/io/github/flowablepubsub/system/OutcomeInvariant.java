@@ -205,6 +205,7 @@ final class OutcomeInvariant {
 
     private static boolean isDiscardedRightly(MessageFacts message) {
         return message.discardedByOperator
+                || RenamedFilterAttribute.awaitsRetry(message)
                 || (hasExpired(message)
                         ? message.channel.spec.discardsExpired()
                         : (message.wasEdited() || message.content.receiver() == Receiver.RETURNS)
