@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
+import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -366,6 +367,22 @@ class InboxEndpointTest {
                 assertThat(response.body()).contains("\"unavailable\":\"database\"", "The database is unavailable.");
             });
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> ok(app, "/groups", null));
+        }
+    }
+
+    @Test
+    void aBulkRetryIncludesFilteredMessagesOnlyByTheirReason() {
+        try (ConfigurableApplicationContext app = run(EXPOSED)) {
+            parked(app, 1);
+            app.getBean(JdbcTemplate.class)
+                    .update(
+                            "update FLW_PUBSUB_INBOX set STATE_ = 'DISCARDED', REASON_ = 'FILTERED', LAST_ERROR_ = ?",
+                            FilterVerdict.error("/a has no value"));
+            String request = "{\"channel\": \"*\", \"actor\": \"erika\"%s}";
+
+            assertThat(ok(app, "/retry", request.formatted(""))).contains("\"done\":0");
+            assertThat(ok(app, "/retry", request.formatted(", \"reason\": \"FILTERED\"")))
+                    .contains("\"done\":1");
         }
     }
 
