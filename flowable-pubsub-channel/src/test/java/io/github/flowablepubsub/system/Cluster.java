@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
@@ -32,14 +33,17 @@ final class Cluster implements AutoCloseable {
     final Database database;
     final DeliveryLedger ledger;
     final Application application = new Application();
+    final StepGate gate = new StepGate();
     final Outbox outbox;
     final Deployments deployments;
 
+    private final Duration sweepInterval;
     private final List<Node> nodes = new ArrayList<>();
     private final List<CountingPool> pools = new ArrayList<>();
     private final List<String> channelDeployments = new ArrayList<>();
 
-    Cluster(Database database) {
+    Cluster(Database database, Duration sweepInterval) {
+        this.sweepInterval = sweepInterval;
         this.database = database;
         this.ledger = new DeliveryLedger(database);
         for (int i = 0; i < NODES; i++) {
@@ -47,12 +51,13 @@ final class Cluster implements AutoCloseable {
             nodes.add(startEngine(pools.get(i)));
         }
         deployments = new Deployments(node(0));
+
         outbox = new Outbox(pubSub, node(0));
     }
 
     private Node startEngine(CountingPool pool) {
         PubSubSettings settings = Node.settings(server.endpoint())
-                .setSweepInterval(SWEEP_INTERVAL)
+                .setSweepInterval(sweepInterval)
                 .setStopTimeout(Duration.ofMillis(300))
                 .setMaxMessageMemory(MESSAGE_MEMORY)
                 .setStoreHooks(List.of(application));
@@ -63,7 +68,7 @@ final class Cluster implements AutoCloseable {
             engine.setFallbackToDefaultTenant(true);
             engine.setEventRegistryConfigurator(
                     new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
-            engine.setBeans(Map.of(Receiver.STEP_BEAN, application));
+            engine.setBeans(Map.of(Receiver.STEP_BEAN, application, StepGate.BEAN, gate));
             // The default generator takes a second connection in the middle of a transaction, which a full pool can't
             // give.
             engine.setIdGenerator(new StrongUuidGenerator());
@@ -113,9 +118,16 @@ final class Cluster implements AutoCloseable {
     }
 
     void deploy(List<ChannelSpec> channels, int node) {
+        deploy(
+                channels.stream()
+                        .collect(
+                                Collectors.toMap(ChannelSpec::key, channel -> channel.file(channelDeployments.size()))),
+                node);
+    }
+
+    void deploy(Map<String, String> filesByKey, int node) {
         var deployment = node(node).events().createDeployment();
-        channels.forEach(channel ->
-                deployment.addChannelDefinition(channel.key() + ".channel", channel.file(channelDeployments.size())));
+        filesByKey.forEach((key, file) -> deployment.addChannelDefinition(key + ".channel", file));
         channelDeployments.add(deployment.deploy().getId());
         detectChanges();
     }

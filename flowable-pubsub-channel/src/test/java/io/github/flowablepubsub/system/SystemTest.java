@@ -2,6 +2,7 @@ package io.github.flowablepubsub.system;
 
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Plays generated histories on two nodes, stops the faults, and checks {@link OutcomeInvariant}, {@link OrderInvariant}, {@link
  * ProgressInvariant}, {@link IdleInvariant} and the {@link Outbox}. A seed fixes the steps but not the threads' timing, so a race may need
- * several replays.
+ * several replays. Every fifteenth seed also plays an {@link OrderStream}.
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("extended")
 class SystemTest {
     private static final int DEFAULT_HISTORIES = 30;
+    private static final int HISTORIES_PER_STREAM = 15;
 
     private final TestDatabase database = TestDatabase.valueOf(System.getProperty("system.database", "H2"));
 
@@ -35,16 +37,39 @@ class SystemTest {
 
     @TestFactory
     Stream<DynamicTest> theGuaranteesHoldWhenFeaturesMeet() {
+        return seeds().mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> play(seed)));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> nothingStarvesInASteadyStreamOfOrders() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 0)
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> playStream(seed)));
+    }
+
+    private static LongStream seeds() {
         long first = Long.getLong("system.seed", 1);
         int histories =
                 Integer.getInteger("system.histories", Long.getLong("system.seed") == null ? DEFAULT_HISTORIES : 1);
-        return LongStream.range(first, first + histories)
-                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> play(seed)));
+        return LongStream.range(first, first + histories);
+    }
+
+    private void playStream(long seed) {
+        if (cluster == null) {
+            // A frequent sweep would rescue a message that starves.
+            cluster = new Cluster(database.create(), Duration.ofMinutes(10));
+            OrderStream.deployModels(cluster.node(0));
+        }
+        try {
+            new OrderStream(cluster, seed).play();
+        } catch (RuntimeException | AssertionError e) {
+            closeCluster();
+            throw e;
+        }
     }
 
     private void play(long seed) {
         if (cluster == null) {
-            cluster = new Cluster(database.create());
+            cluster = new Cluster(database.create(), Cluster.SWEEP_INTERVAL);
         }
         History history = HistoryGenerator.generate(seed);
         Journal journal = new Journal(history);

@@ -1,0 +1,187 @@
+package io.github.flowablepubsub.system;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+
+/**
+ * Sends a broadcast and a batch through a steady stream of new orders, and checks the {@link FairnessInvariant}. Each
+ * order starts, listens for the broadcast, and runs one step. A new order comes for each that is delivered.
+ */
+final class OrderStream {
+
+    private static final String BILL = "bill";
+    private static final String NEWS = "news";
+
+    /** Outlasts the longest pause before a node tries an instance again that the other node had. */
+    private static final Duration LONGEST_POLL = Duration.ofMillis(4500);
+
+    /** After a message has been overtaken so often, the stream waits for that pause, which a fast machine would fill with orders. */
+    private static final int OVERTAKEN_PER_POLL = 20;
+
+    private final Cluster cluster;
+
+    private final Dice dice;
+    private final String channel;
+    private int orders;
+
+    OrderStream(Cluster cluster, long seed) {
+        this.cluster = cluster;
+
+        this.dice = new Dice(seed);
+        this.channel = History.prefix(seed) + "stream";
+    }
+
+    static void deployModels(Node node) {
+        node.deployEvents(Map.of("bill.event", Models.event(BILL), "news.event", Models.event(NEWS)));
+        String bill = "<receiveTask id=\"bill\">" + Models.eventOf(BILL) + "</receiveTask>";
+        String news =
+                "<receiveTask id=\"news\">" + Models.eventOf(NEWS).replace("${auftragId}", NEWS) + "</receiveTask>";
+        String step = Models.service("step", StepGate.BEAN);
+        node.deployProcess(Models.chain("order", bill, step));
+        node.deployProcess(Models.definitions(
+                "listeningOrder",
+                "<startEvent id=\"start\"/>" + bill + step + news + Models.flow("start", "bill")
+                        + Models.flow("bill", "step") + Models.flow("start", "news")));
+        node.deployProcess(
+                Models.chain(
+                        "batch",
+                        """
+                <callActivity id="children" calledElement="order">
+                  <extensionElements><flowable:in source="child" target="auftragId"/></extensionElements>
+                  <multiInstanceLoopCharacteristics flowable:collection="${children}" flowable:elementVariable="child"/>
+                </callActivity>
+                """));
+    }
+
+    void play() {
+
+        cluster.server.createTopic(channel);
+        cluster.server.createSubscription(channel, channel);
+        String consumer = ", \"consumer\": {\"maxConcurrentDeliveries\": 3}";
+        String policy = "{\"events\": {\"news\": {\"cardinality\": \"all\"}}}";
+        cluster.deploy(
+                Map.of(channel, Models.channel(channel, channel, policy, "{\"jsonField\": \"type\"}", consumer)),
+                dice.node());
+        try {
+            playBroadcast();
+            playBatch();
+        } finally {
+            cluster.gate.open();
+        }
+        cluster.undeployChannels();
+        cluster.server.deleteSubscription(channel);
+        cluster.server.deleteTopic(channel);
+        cluster.clear(List.of());
+    }
+
+    /** The workers keep up, so each order is busy from its start. */
+    private void playBroadcast() {
+        Round round = new Round("listeningOrder", dice.between(3, 4));
+        round.addOrders();
+        round.publish(NEWS, NEWS, NEWS);
+        round.deliverUntilDone(List.of(NEWS));
+    }
+
+    /** The orders outnumber the workers. */
+    private void playBatch() {
+        Round round = new Round("order", dice.between(35, 40));
+        List<String> children = IntStream.range(0, dice.between(15, 20))
+                .mapToObj(i -> "child" + i)
+                .toList();
+        cluster.node(dice.node())
+                .engine
+                .getRuntimeService()
+                .createProcessInstanceBuilder()
+                .processDefinitionKey("batch")
+                .variable("children", new ArrayList<>(children))
+                .start();
+        children.forEach(child -> round.publish(BILL, child, "batch"));
+        round.deliverUntilDone(children);
+    }
+
+    /** A stretch of the stream with one process and one queue length. */
+    private final class Round {
+        private final String process;
+        private final int queueLength;
+        private final FairnessInvariant fairness;
+
+        Round(String process, int queueLength) {
+            this.process = process;
+            this.queueLength = queueLength;
+            this.fairness = new FairnessInvariant(queueLength);
+            cluster.gate.close();
+        }
+
+        void publish(String event, String key, String instance) {
+            cluster.server.publish(
+                    channel,
+                    "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, key),
+                    Map.of(Message.NAME, key));
+            fairness.stored(key, instance);
+        }
+
+        /** Fills the queue, and returns when the nodes have done all that they can. */
+        void addOrders() {
+            long queued = fairness.undelivered().stream()
+                    .filter(key -> key.startsWith("order"))
+                    .count();
+            for (long i = queued; i < queueLength; i++) {
+                String order = "order" + ++orders;
+                cluster.node(dice.node())
+                        .engine
+                        .getRuntimeService()
+                        .startProcessInstanceByKey(process, Map.of("auftragId", order));
+                publish(BILL, order, order);
+            }
+
+            await(
+                    "a running step, and the relays to be at rest",
+                    () -> count("1 = 1") == cluster.server.published(channel).size()
+                            && cluster.gate.relaysAreAtRest()
+                            && !cluster.gate.keys().isEmpty());
+        }
+
+        void deliverUntilDone(List<String> keys) {
+            int nextPause = OVERTAKEN_PER_POLL;
+            while (!Collections.disjoint(fairness.undelivered(), keys)) {
+                if (keys.stream().mapToInt(fairness::timesOvertaken).max().orElseThrow() >= nextPause) {
+                    Uninterruptibles.sleepUninterruptibly(LONGEST_POLL);
+                    nextPause += OVERTAKEN_PER_POLL;
+                }
+                addOrders();
+                List<String> running = cluster.gate.keys();
+                // The broadcast has no step.
+                if (keys.contains(NEWS) && count("EVENT_KEY_ = 'news' and STATE_ = 'DONE'") == 1) {
+                    fairness.delivered(NEWS, running);
+                }
+                fairness.delivered(running.get(0), running);
+                cluster.gate.endOldest();
+            }
+
+            cluster.gate.open();
+            await("the rest to be delivered", () -> count("STATE_ <> 'DONE'") == 0);
+        }
+    }
+
+    private long count(String rows) {
+        return cluster.database.count("FLW_PUBSUB_INBOX", "CHANNEL_KEY_ = '" + channel + "' and " + rows);
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Observer.TIMEOUT.multipliedBy(2))
+                .until(condition);
+    }
+}

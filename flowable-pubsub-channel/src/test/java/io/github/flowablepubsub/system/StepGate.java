@@ -1,0 +1,76 @@
+package io.github.flowablepubsub.system;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.delegate.JavaDelegate;
+
+/**
+ * A process step that lasts until the test ends it. If the test ends steps only while the relays are at rest, no worker
+ * falls behind the others, however loaded the machine is.
+ */
+final class StepGate implements JavaDelegate {
+
+    static final String BEAN = "stepGate";
+
+    /** Where a worker waits for something that only the end of a step, or a timer, brings about. */
+    private static final List<String> RESTING_IN =
+            List.of("LaneQueue.take", "InstanceTurns.awaitChange", "NodeCapacity.acquireConnection");
+
+    private record Running(String key, Thread thread, CountDownLatch end) {}
+
+    private final Deque<Running> running = new ArrayDeque<>();
+    private boolean closed;
+
+    @Override
+    public void execute(DelegateExecution execution) {
+        Running step = new Running(
+                execution.getVariable("auftragId", String.class), Thread.currentThread(), new CountDownLatch(1));
+        synchronized (this) {
+            if (!closed) {
+                return;
+            }
+            running.add(step);
+        }
+        Uninterruptibles.awaitUninterruptibly(step.end());
+    }
+
+    synchronized void close() {
+        closed = true;
+    }
+
+    /** Ends all steps, and lets later ones pass. */
+    synchronized void open() {
+        closed = false;
+        running.forEach(step -> step.end().countDown());
+        running.clear();
+    }
+
+    /** Returns the keys of the running steps, oldest first. */
+    synchronized List<String> keys() {
+        return running.stream().map(Running::key).toList();
+    }
+
+    synchronized void endOldest() {
+        running.remove().end().countDown();
+    }
+
+    /** Returns whether nothing is being stored, and each worker is in this step, or waits for work or for a lock. */
+    synchronized boolean relaysAreAtRest() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(stack -> stack.getKey().getName().matches("pubsub-(relay|store)-.*"))
+                .allMatch(stack ->
+                        isAtRest(stack.getKey(), List.of(stack.getValue()).toString()));
+    }
+
+    private boolean isAtRest(Thread worker, String stack) {
+        boolean waits = worker.getState() == Thread.State.WAITING || worker.getState() == Thread.State.TIMED_WAITING;
+        return running.stream().anyMatch(step -> step.thread().equals(worker))
+                || (waits && RESTING_IN.stream().anyMatch(stack::contains))
+                || stack.contains("InstanceLocks.lockInDatabase")
+                || (waits && !stack.contains("RelayWorkers.work"));
+    }
+}
