@@ -57,10 +57,12 @@ class BatchFairnessTest {
                 TestDatabase.POSTGRES.create(),
                 Map.of("step", step),
                 settings -> settings.setTracing(attempts).setSweepInterval(Duration.ofMinutes(10)),
-                engine -> {
-                    attempts.watch(engine);
-                    engine.getAsyncExecutorConfiguration().setDefaultAsyncJobAcquireWaitTime(Duration.ofMillis(200));
-                });
+                attempts::watch);
+        lab.node
+                .engine
+                .getProcessEngineConfiguration()
+                .getAsyncExecutor()
+                .setDefaultAsyncJobAcquireWaitTimeInMillis(200);
         lab.node.deployEvents(Map.of("a.event", Models.event("a")));
         lab.channel("orders", "{}", BY_TYPE);
         lab.server.createTopic("capped");

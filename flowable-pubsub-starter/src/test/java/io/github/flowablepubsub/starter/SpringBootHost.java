@@ -4,7 +4,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.lab.Host;
 import java.util.Map;
-import java.util.Set;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -65,14 +64,15 @@ public final class SpringBootHost implements Host {
         if (wanted.getBeans() != null) {
             wanted.getBeans().forEach((name, bean) -> beans.getBeanFactory().registerSingleton(name.toString(), bean));
         }
-        beans.registerBean(Mappers.class, () -> new Mappers(wanted.getCustomMybatisMappers()));
+        beans.registerBean(Extensions.class, () -> new Extensions(wanted));
     }
 
-    private record Mappers(Set<Class<?>> mappers)
+    private record Extensions(ProcessEngineConfigurationImpl wanted)
             implements EngineConfigurationConfigurer<SpringProcessEngineConfiguration> {
         @Override
         public void configure(SpringProcessEngineConfiguration engine) {
-            engine.setCustomMybatisMappers(mappers);
+            engine.setCustomMybatisMappers(wanted.getCustomMybatisMappers());
+            engine.setCustomPreCommandInterceptors(wanted.getCustomPreCommandInterceptors());
         }
     }
 
