@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class EarlierDeliveries {
 
     private static final String LEFT_WAITING = ", left waiting: ";
+    private static final String LEFT_NONE = ", left no double token";
     private static final int MAX_AUDIT_ENTRIES = 1000;
 
     /** The start of the delete reasons that Flowable's change of state gives. */
@@ -40,6 +41,7 @@ final class EarlierDeliveries {
                         .auditBy(ActionMapper.AuditColumn.INSTANCE_ID_, List.of(instance), MAX_AUDIT_ENTRIES)
                         .stream()
                         .filter(entry -> entry.action().equals(OperatorAction.Kind.DELIVER.name()))
+                        .filter(entry -> !Strings.nullToEmpty(entry.detail()).endsWith(LEFT_NONE))
                         .toList();
         activities = Suppliers.memoize(() -> CommandContextUtil.getProcessEngineConfiguration()
                 .getRuntimeService()
@@ -48,10 +50,13 @@ final class EarlierDeliveries {
                 .list());
     }
 
-    /** Returns the end of the audit detail of a delivery that leaves these tokens behind. */
+    /**
+     * Returns the end of the audit detail of a delivery that leaves these tokens behind. It is never empty, because a
+     * delivery without a note counts as one of an earlier release.
+     */
     static String note(List<DoubleToken> tokens) {
         return tokens.isEmpty()
-                ? ""
+                ? LEFT_NONE
                 : tokens.stream().map(DoubleToken::subscription).collect(Collectors.joining(" ", LEFT_WAITING, ""));
     }
 

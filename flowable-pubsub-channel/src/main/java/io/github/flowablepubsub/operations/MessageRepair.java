@@ -212,7 +212,7 @@ public final class MessageRepair {
             action.audit(
                     session,
                     ActionMapper.Subject.of(row, triggered.firstInstance()),
-                    formerState(row) + (removal == null ? EarlierDeliveries.note(twins) : ""));
+                    formerState(row) + EarlierDeliveries.note(removal == null ? twins : List.of()));
             return new Changed(row, MessageState.DONE, row.lane());
         };
         return change(seen, LOCK_TIMEOUT, true, delivered, changed -> {

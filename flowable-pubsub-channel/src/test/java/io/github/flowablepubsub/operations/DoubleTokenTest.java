@@ -264,6 +264,30 @@ class DoubleTokenTest {
     }
 
     @Test
+    void aTokenIsNotLeftBehindByOneWithAnotherKey() {
+        Order order = start(
+                "parcels",
+                TWICE + WAIT + userTask("pack") + Models.catchEvent("other"),
+                "start twice wait bill end, twice pack wait, twice other end");
+        var tasks = lab.node.engine.getTaskService();
+        var pack = tasks.createTaskQuery().processInstanceId(order.instance()).singleResult();
+        runtime.setVariableLocal(pack.getExecutionId(), "auftragId", "second parcel");
+        tasks.complete(pack.getId());
+        String other = runtime.createExecutionQuery()
+                .processInstanceId(order.instance())
+                .activityId("other")
+                .singleResult()
+                .getId();
+        assertThat(service.deliver(park(order).seen(), other, "erika")).isInstanceOf(RepairResult.Done.class);
+
+        lab.complete(order.topic(), "second parcel", "DONE");
+
+        assertEachWaitIsRefused(order, "no double token");
+        lab.complete(order.topic(), order.key(), "DONE");
+        assertBilledOnceAndEnded(order);
+    }
+
+    @Test
     void inALoop_whicheverTokenIsRemoved_theOtherStays() {
         for (int removed = 0; removed < 2; removed++) {
             Order order = start("loop", TWICE + WAIT, "start twice wait bill wait, twice wait");
