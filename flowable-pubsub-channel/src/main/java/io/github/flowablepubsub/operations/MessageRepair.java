@@ -196,11 +196,11 @@ public final class MessageRepair {
      */
     RepairResult deliver(
             Seen seen, String receiver, OperatorAction action, TokenRepair tokens, @Nullable OperatorAction removal) {
-
         String by = action.actor();
         String to = OperatorAction.required("receiver", receiver);
         long start = System.nanoTime();
         Work delivered = (session, row, locks) -> {
+            requireUnfinished(row);
             Supplier<Triggered> delivery = prepareDelivery(session, row, to, locks);
             List<DoubleToken> twins = tokens.twinsOf(session, to, locks);
             if (removal != null) {
