@@ -45,6 +45,7 @@ public final class InstanceLocks implements AutoCloseable {
 
     private boolean lockedOnOtherNode;
     private boolean firstInLine;
+    private volatile boolean requested;
     private String messageId = "";
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
@@ -57,6 +58,11 @@ public final class InstanceLocks implements AutoCloseable {
     /** Notes that the message has stepped aside before, and is now its channel's oldest waiter for that instance. */
     public void markFirstInLine() {
         firstInLine = true;
+    }
+
+    /** Returns whether the delivery has asked for a lock. Any thread may call this. */
+    public boolean wereRequested() {
+        return requested;
     }
 
     Audience audience() {
@@ -113,6 +119,7 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     private void lock(List<String> instances) {
+        requested = true;
         List<String> slow = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (String instance : instances) {

@@ -150,7 +150,7 @@ final class DeliveryAttempt {
     ClaimedMessage begin(InboxRow row) {
         mdc.set(row.channelKey(), row.messageId(), row.eventKey(), row.correlationKey());
         ClaimedMessage message = new ClaimedMessage(context, channel, row, memory);
-        claimed = new Claimed(message, context.running().begin(row, elapsed()));
+        claimed = new Claimed(message, context.running().begin(row, elapsed(), instances));
         phase = Phase.SEARCHING;
         return message;
     }

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.delivery;
 import com.google.common.primitives.Longs;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.correlation.RunningActivity;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -62,8 +63,8 @@ public final class RunningDeliveries {
      *
      * @param claim how long it took to claim the message
      */
-    Running begin(InboxRow row, Duration claim) {
-        Running running = new Running(row, claim);
+    Running begin(InboxRow row, Duration claim, InstanceLocks locks) {
+        Running running = new Running(row, claim, locks);
         all.add(running);
         return running;
     }
@@ -94,7 +95,7 @@ public final class RunningDeliveries {
     }
 
     /**
-     * Marks the rows whose steps run long as {@code IN_WORK}. If a process step crashes its node, for example by using
+     * Marks the rows whose pipeline or steps run long as {@code IN_WORK}. If a message crashes its node, for example by using
      * all memory, the next node finds the mark and counts a failure. Without the mark, the message would crash one node
      * after another. Call it once a second.
      */
@@ -142,6 +143,7 @@ public final class RunningDeliveries {
 
     final class Running {
         private final InboxRow row;
+        private final InstanceLocks locks;
         private final Duration blockedAfter;
         private final long start = System.nanoTime();
         private final Thread thread = Thread.currentThread();
@@ -156,8 +158,9 @@ public final class RunningDeliveries {
         private boolean marked;
         private boolean ended;
 
-        private Running(InboxRow row, Duration claim) {
+        private Running(InboxRow row, Duration claim, InstanceLocks locks) {
             this.row = row;
+            this.locks = locks;
             this.blockedAfter = Duration.ofNanos(Longs.constrainToRange(
                     claim.toNanos() * CLAIMS_UNTIL_BLOCKED, BLOCKED_EARLIEST.toNanos(), BLOCKED_LATEST.toNanos()));
         }
@@ -214,7 +217,8 @@ public final class RunningDeliveries {
         }
 
         private synchronized boolean needsMark() {
-            return inSteps && !markTried && System.nanoTime() - timeoutFrom > MARK_AFTER.toNanos();
+            boolean locking = locks.wereRequested() && !inSteps;
+            return !locking && !markTried && System.nanoTime() - timeoutFrom > MARK_AFTER.toNanos();
         }
 
         /**

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.eventregistry.api.InboundEventKeyDetector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,7 +83,7 @@ class BusyInstanceTest {
         FragileSource source = new FragileSource(database.pool());
         lab = Lab.start(
                 database,
-                Map.of("step", new Step()),
+                Map.of("step", new Step(), "detector", hangingDetector()),
                 settings -> settings.setTracing(attempts)
                         .setSweepInterval(Duration.ofMinutes(10))
                         .setDatabasePatience(Duration.ofSeconds(2))
@@ -113,6 +114,16 @@ class BusyInstanceTest {
                         + Bpmn.catching("wait", "a").replace("${auftragId}", "${auftragId}-${loopCounter}")
                         + step("record") + Bpmn.path("packed", "wait", "record") + "</subProcess>"));
         return source;
+    }
+
+    /** Lets a message be stored, and hangs when the relay reads it. */
+    private InboundEventKeyDetector<Object> hangingDetector() {
+        return body -> {
+            if (Thread.currentThread().getName().startsWith("pubsub-relay")) {
+                Uninterruptibles.awaitUninterruptibly(latch("detector"));
+            }
+            return "a";
+        };
     }
 
     private void channelWithConsumer(String key, String policy, String consumer) {
@@ -359,6 +370,20 @@ class BusyInstanceTest {
         Lab.eventually("the mark of a later step", () -> "IN_WORK"
                 .equals(lab.inbox.messageInState(later, "OPEN").reason()));
         assertThat(lab.inbox.messageInState(waiting, "OPEN").reason()).isNull();
+    }
+
+    /** Reading a message can exhaust the heap too, and only the mark lets the next node count that crash. */
+    @Test
+    void aMessageIsMarkedInWorkWhileItsPipelineRunsLong() {
+        lab.channel("detected", "{}", "{\"delegateExpression\": \"${detector}\"}");
+        startListeners("read");
+
+        String message = publish("detected", "read", "quick");
+
+        Lab.eventually("the mark", () -> "IN_WORK"
+                .equals(lab.inbox.messageInState(message, "OPEN").reason()));
+        latch("detector").countDown();
+        awaitDone(message);
     }
 
     @Test
