@@ -24,7 +24,7 @@ enum Release {
     SCHEMA_4("9ca2565"),
     SCHEMA_4_REVISION_2("6fab99f"),
     SCHEMA_4_REVISION_2_SECOND("80f3e2eb"),
-    LAST_WITHOUT_INSTANCE_LOCK("4da51369"),
+    SCHEMA_4_LAST_WITHOUT_LOCK("4da51369"),
     LATEST("00ee4470"),
     CURRENT("current");
 

@@ -72,7 +72,7 @@ class RollbackTest extends Deployments {
             String held = "pg_locks where relation = 'act_hi_actinst'::regclass and mode = 'RowExclusiveLock'";
             shipments.publish("parcel1");
             await().until(() -> count(held) == 1);
-            start(Release.LAST_WITHOUT_INSTANCE_LOCK);
+            start(Release.SCHEMA_4_LAST_WITHOUT_LOCK);
             shipments.publish("parcel2");
             await().until(() -> count(held) == 2);
             connection.rollback();
@@ -80,7 +80,7 @@ class RollbackTest extends Deployments {
 
         await().until(() -> count("FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'") == 2);
         assertThat(count("ACT_RU_TASK where TASK_DEF_KEY_ = 'invoice'")).isEqualTo(1);
-        stop(Release.LAST_WITHOUT_INSTANCE_LOCK);
+        stop(Release.SCHEMA_4_LAST_WITHOUT_LOCK);
         stop(Release.CURRENT);
     }
 
@@ -108,7 +108,7 @@ class RollbackTest extends Deployments {
     @CsvSource({
         "SCHEMA_4, a-message-hangs monitoring operations bpmn-messages install-and-remove",
         "SCHEMA_4_REVISION_2, a-message-hangs monitoring operations bpmn-messages install-and-remove",
-        "LAST_WITHOUT_INSTANCE_LOCK, troubleshooting monitoring operations modelling upgrading",
+        "SCHEMA_4_LAST_WITHOUT_LOCK, troubleshooting monitoring operations modelling upgrading",
         "LATEST, troubleshooting monitoring operations modelling upgrading"
     })
     void theSqlThatAReleaseDocumentsStillRuns(Release release, String pages) throws IOException {
