@@ -73,8 +73,8 @@ final class ExecutionTree {
                 siblings.stream()
                         .filter(sibling -> flow.getTargetRef().equals(sibling.getActivityId()))
                         .filter(sibling -> !sibling.getActivityId().equals(token.getActivityId()))
-                        .min(Comparator.comparingLong(
-                                sibling -> Math.abs(sibling.getStartTime().toInstant().toEpochMilli() - start)))
+                        .min(Comparator.comparingLong(sibling ->
+                                Math.abs(sibling.getStartTime().toInstant().toEpochMilli() - start)))
                         .ifPresent(executions::add);
             }
         }
