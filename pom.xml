@@ -336,6 +336,7 @@
                   <dependency>org.springframework:*</dependency>
                   <dependency>com.google.*:*</dependency>
                   <dependency>io.grpc:*</dependency>
+                  <dependency>com.fasterxml.jackson.core:*</dependency>
                   <dependency>io.micrometer:micrometer-core</dependency>
                   <dependency>org.apache.tomcat.embed:tomcat-embed-core</dependency>
                 </ignoredNonTestScopedDependencies>
