@@ -89,7 +89,7 @@ final class DeliveryAttempt {
      * Runs the attempt's transaction, and reports the row's change after the commit. A failure after the commit does not
      * count as the attempt's failure.
      *
-     * @param mark learns whether the row was marked {@code IN_WORK} meanwhile
+     * @param mark learns whether a rollback has left the row marked {@code IN_WORK}
      */
     <T> T inTransaction(InWorkMark mark, Function<InboxSession, T> work) {
         try (mdc) {
@@ -99,19 +99,30 @@ final class DeliveryAttempt {
 
     private <T> T commitAndReport(InWorkMark mark, Function<InboxSession, T> work) {
         T result;
+        boolean committed = false;
         try (instances) {
             result = context.transactions()
                     .call(
-                            work,
+                            work.andThen(this::beforeCommit),
                             (session, any) -> change != null && message().isStoredAs(session, change),
                             () -> message().row().describe());
+            committed = true;
         } finally {
-            if (claimed != null && claimed.running().end()) {
+            mark.transactionEnded(committed);
+            if (claimed != null && claimed.running().end() && !committed) {
                 mark.setOn(claimed.message().row());
             }
         }
         if (change != null) {
             message().report(change, elapsed());
+        }
+        return result;
+    }
+
+    /** The attempt's update of its row has replaced any mark. A mark that was written after the commit would stay. */
+    private <T> T beforeCommit(T result) {
+        if (claimed != null) {
+            claimed.running().stopMarking();
         }
         return result;
     }

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.delivery.InboxDelivery.Next;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxRow;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.store.RowChange;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +32,12 @@ final class FailureRecorder {
     /** How often to try locking the lane. Another node may hold the lock briefly, only to find the row marked. */
     private static final int LOCK_TRIES = 5;
 
-    private static final Outcome NODE_DIED = Outcome.undelivered(
-            Reason.IN_WORK,
-            "The node died, or lost the database, while the process was at work" + Reason.MESSAGES + "none");
+    /** A rollback frees the lane as a crash does, so another node cannot tell a slow node from a dead one. */
+    private static final String PRESUMED_CRASH =
+            "A delivery attempt ended without a result. Its node may have died, stalled or lost the database"
+                    + Reason.MESSAGES + "none";
+
+    private static final Outcome ABANDONED = Outcome.undelivered(Reason.IN_WORK, PRESUMED_CRASH);
 
     private final DeliveryContext context;
 
@@ -63,7 +68,7 @@ final class FailureRecorder {
     /** Records the end of a delivery that has left its row marked {@code IN_WORK}, and its lane unlocked. */
     Next recordAbandoned(LaneVisit visit, InboxRow row) {
         Uninterruptibles.sleepUninterruptibly(UNTIL_RECORDED);
-        return write(visit, row, Objects.requireNonNullElse(timedOut.getIfPresent(row.id()), NODE_DIED));
+        return write(visit, row, Objects.requireNonNullElse(timedOut.getIfPresent(row.id()), ABANDONED));
     }
 
     /** Writes nothing if the lane stays locked. */
@@ -83,8 +88,11 @@ final class FailureRecorder {
     }
 
     private Next writeIfUnchanged(InboxSession session, DeliveryAttempt recording, InboxRow row, Outcome outcome) {
-        InboxRow current = session.inbox().openRow(row.lane().channel(), row.orderKey(), row.id());
-        if (current == null || !isUnchanged(row, current)) {
+        InboxRow current = readAgain(session, row);
+        if (current != null && !isUnchanged(row, current)) {
+            current = withdrawPresumedCrash(session, row, current) ? readAgain(session, row) : null;
+        }
+        if (current == null) {
             return Next.AGAIN;
         }
         RowChange change = recording.begin(current).decide(session, outcome);
@@ -92,6 +100,28 @@ final class FailureRecorder {
             change = change.failingSince(null); // withdraws another node's verdict of a crash
         }
         return Next.afterChange(current, recording.write(session, change).change());
+    }
+
+    private static @Nullable InboxRow readAgain(InboxSession session, InboxRow row) {
+        return session.inbox().openRow(row.lane().channel(), row.orderKey(), row.id());
+    }
+
+    /**
+     * Restores a row as this node's attempt read it, if another node has recorded that attempt as a crash and nothing
+     * has happened since. The real failure then takes its place, and counts once.
+     */
+    private static boolean withdrawPresumedCrash(InboxSession session, InboxRow read, InboxRow current) {
+        boolean ownAttempt = read.reason() != Reason.IN_WORK;
+        if (!ownAttempt || current.reason() != Reason.PROCESS_FAILED || current.attempts() > read.attemptNumber()) {
+            return false;
+        }
+        InboxMessage stored = session.operators().message(read.id());
+        RowChange asRead = RowChange.open(read.reason(), read.dueAt(), read.expiresAt(), null)
+                .failingSince(read.failedSince())
+                .withWaitTimes(read.waiting(), false);
+        return stored != null
+                && PRESUMED_CRASH.equals(stored.error())
+                && session.inbox().change(current.seen(), read.attempts(), asRead, null, 0) == 1;
     }
 
     /** Returns whether a row is as it was read, and still has the {@code IN_WORK} mark if it had that. */

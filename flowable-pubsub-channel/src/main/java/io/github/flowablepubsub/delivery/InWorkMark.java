@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the {@code IN_WORK} mark that this node has put on a row during one visit to a lane. A leftover mark is
@@ -13,36 +15,56 @@ import org.jspecify.annotations.Nullable;
  */
 final class InWorkMark {
 
-    /** The row as it was before it was marked; null while there is no mark. */
-    private @Nullable InboxRow unmarked;
+    private static final Logger log = LoggerFactory.getLogger(InboxDelivery.class);
+
+    /** The marked rows of rolled-back attempts, as they were read. A retry may claim another row of the lane. */
+    private final List<InboxRow> marked = new ArrayList<>();
+
+    /** Whether the running transaction has removed the marks. */
+    private boolean removed;
 
     /** Remembers that the row, which is given as it was read, has been marked. */
     void setOn(InboxRow row) {
-        unmarked = row;
+        marked.add(row);
     }
 
     boolean isSet() {
-        return unmarked != null;
+        return !marked.isEmpty();
     }
 
     /**
-     * Removes the mark by restoring the row's previous reason, on which its failure count depends. Call it under the
-     * lane's lock, before the row is read.
+     * Removes the mark by restoring the row's previous reason, on which its failure count depends. Call it before the
+     * row is read.
      */
     void remove(InboxSession session) {
-        if (unmarked != null) {
-            session.inbox().unmark(unmarked.seen(), unmarked.reason());
+        for (Iterator<InboxRow> rows = marked.iterator(); rows.hasNext(); ) {
+            InboxRow row = rows.next();
+            if (session.inbox().unmark(row.seen(), row.reason()) == 0) {
+                rows.remove();
+                log.warn(
+                        "A delivery was rolled back, and another node or an operator changed its row before this node"
+                                + " could record that ({}). This node has not crashed",
+                        row.describe());
+            }
         }
+        removed = true;
     }
 
-    /** Removes the mark if no row change has overwritten it. Skips a row that another transaction has locked. */
+    /** Notes the end of a transaction. A rollback brings back the marks that it had removed. */
+    void transactionEnded(boolean committed) {
+        if (committed && removed) {
+            marked.clear();
+        }
+        removed = false;
+    }
+
+    /** Removes the mark if no transaction of the visit has done so. */
     void removeLeftover(InboxTransactions transactions) {
-        InboxRow row = unmarked;
-        if (row != null) {
-            transactions.call(session ->
-                    session.inbox().lock(MessageState.OPEN, List.of(row.id())).isEmpty()
-                            ? 0
-                            : session.inbox().unmark(row.seen(), row.reason()));
+        if (isSet()) {
+            transactions.call(session -> {
+                remove(session);
+                return true;
+            });
         }
     }
 }

@@ -156,7 +156,7 @@ public final class RunningDeliveries {
         private boolean timedOut;
         private boolean markTried;
         private boolean marked;
-        private boolean ended;
+        private boolean markable = true;
 
         private Running(InboxRow row, Duration claim, InstanceLocks locks) {
             this.row = row;
@@ -227,13 +227,17 @@ public final class RunningDeliveries {
          */
         private synchronized boolean beginMark(boolean rowLocked) {
             markTried = true;
-            marked = rowLocked && !ended;
+            marked = rowLocked && markable;
             return marked;
+        }
+
+        synchronized void stopMarking() {
+            markable = false;
         }
 
         /** Unregisters the delivery, and returns whether its row was marked {@code IN_WORK}. */
         synchronized boolean end() {
-            ended = true;
+            stopMarking();
             all.remove(this);
             return marked;
         }

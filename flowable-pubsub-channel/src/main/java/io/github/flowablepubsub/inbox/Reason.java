@@ -65,10 +65,10 @@ public enum Reason {
             "The database or the schema service failed during delivery.",
             "Check that it is available."),
     /**
-     * A delivery has been running for a second or more. If the next attempt finds this reason, the node died during
-     * that delivery.
+     * A delivery has been running for a second or more. If the next attempt finds this reason, the node may have died
+     * during that delivery.
      */
-    IN_WORK(Wording.MAY_QUOTE, "The node died during delivery.", "Check whether the process caused that."),
+    IN_WORK(Wording.MAY_QUOTE, "The node may have died during delivery.", "Check whether the process caused that."),
     /** An operator parked the message. */
     PARKED_BY_OPERATOR(Wording.OURS, "An operator parked the message.", "The audit trail has the reason."),
     /**

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -175,15 +174,8 @@ class KilledNodeTest {
             });
             await("the other node to try the locked lanes").until(() -> laneLocks.get() >= 3 * ORDERS);
             bothLook.countDown();
-            await().pollInterval(Duration.ofMillis(1)).until(() -> {
-                // A parked thread may go on at any time. One that waits for the other node must not.
-                Thread.getAllStackTraces().keySet().stream()
-                        .filter(thread -> thread.getName().startsWith("pubsub-relay"))
-                        .forEach(LockSupport::unpark);
-                return setting.database.count("FLW_PUBSUB_INBOX", "REASON_ = 'PROCESS_FAILED'") == ORDERS;
-            });
-            assertThat(setting.database.strings("select LAST_ERROR_ from FLW_PUBSUB_INBOX"))
-                    .allMatch(error -> error.endsWith("kein Papier"));
+            String failed = "REASON_ = 'PROCESS_FAILED' and ATTEMPTS_ = 1 and LAST_ERROR_ like '%kein Papier'";
+            await().until(() -> setting.database.count("FLW_PUBSUB_INBOX", failed) == ORDERS);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** Every message is delivered once, or waits, is parked, discarded or dead-lettered for a reason that is true. */
 final class OutcomeInvariant {
@@ -69,6 +70,11 @@ final class OutcomeInvariant {
     List<Violation> unsettled() {
         List<Violation> found = new ArrayList<>();
         for (ChannelFacts channel : journal.channels()) {
+            if (!journal.nodeWasStopped) {
+                unrefutedCrashes(channel)
+                        .forEach(row -> found.add(
+                                channel.violation("presumed a crash at row " + row + ", but no node was stopped")));
+            }
             SubscriptionStats stats = cluster.server.stats(channel.spec.key());
             if (stats.unacked() > 0 && !channel.mayBeAtBacklog()) {
                 found.add(channel.violation("leaves messages in Pub/Sub, with " + channel.count(MessageState.WAITING)
@@ -138,10 +144,24 @@ final class OutcomeInvariant {
                             "was delivered although " + same + " has the same body and deduplication key"));
                 }
             }
-            if (!journal.nodeWasStopped && logged(channel, "The node died")) {
-                journal.report(channel.violation("recorded \"The node died\", but no node was stopped"));
-            }
         }
+    }
+
+    /**
+     * Returns the rows whose mark was left behind. A node can stall for any time after a rollback, but it must then
+     * come back for its mark, and refute the crash that the other node has presumed.
+     */
+    private List<String> unrefutedCrashes(ChannelFacts channel) {
+        List<String> presumed = rowsLoggedWith(channel, "may have died");
+        rowsLoggedWith(channel, "This node has not crashed").forEach(presumed::remove);
+        return presumed;
+    }
+
+    private List<String> rowsLoggedWith(ChannelFacts channel, String text) {
+        return log.all().stream()
+                .filter(line -> line.contains("channel " + channel.spec.key()) && line.contains(text))
+                .map(line -> line.replaceFirst("(?s).*?, row (\\d+),.*", "$1"))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private void checkDeliveries(MessageFacts message, List<DeliveryLedger.Entry> deliveries) {
