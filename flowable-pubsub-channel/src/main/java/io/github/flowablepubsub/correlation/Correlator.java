@@ -134,7 +134,7 @@ public class Correlator {
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
             EnteredFor wait = EnteredFor.namedBy(message.messageId());
-            if (wait != null && found.lacks(wait)) {
+            if (wait != null && (found.lacks(wait) || wait.wasAnswered(channel.id(), message.messageId()))) {
                 return Outcome.undelivered(
                         Reason.SUBSCRIPTION_GONE, "It was entered for one wait, and answers no other");
             } else if (found.rejection() != null) {

@@ -1,11 +1,15 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.InboxSession;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
@@ -14,17 +18,23 @@ import org.jspecify.annotations.Nullable;
  * later wait, such as the next round of a loop.
  *
  * @param hash of the id of the wait's subscription
+ * @param seenUntil for a wait that outlasts its deliveries, the time up to which the draft knew of them, in microseconds
+ *     since 1970; null for a wait that its delivery ends
  */
 @Internal
-public record EnteredFor(String hash) {
+public record EnteredFor(String hash, @Nullable Long seenUntil) {
 
     private static final String PREFIX = "wait-";
     private static final int HASH_LENGTH = 20;
     private static final Pattern MESSAGE_ID =
-            Pattern.compile(InboxMessage.ENTERED + PREFIX + "([0-9a-f]{" + HASH_LENGTH + "})-\\d+");
+            Pattern.compile(InboxMessage.ENTERED + PREFIX + "([0-9a-f]{" + HASH_LENGTH + "})-\\d+(?:-(\\d{1,18}))?");
 
-    public static EnteredFor subscription(String id) {
-        return new EnteredFor(Keys.sha256(id.getBytes(StandardCharsets.UTF_8)).substring(0, HASH_LENGTH));
+    public static EnteredFor subscription(String id, @Nullable Long seenUntil) {
+        return new EnteredFor(hashOf(id), seenUntil);
+    }
+
+    private static String hashOf(String subscription) {
+        return Keys.sha256(subscription.getBytes(StandardCharsets.UTF_8)).substring(0, HASH_LENGTH);
     }
 
     /** Returns the wait that a message's id names; null if it names none. */
@@ -33,15 +43,30 @@ public record EnteredFor(String hash) {
             return null;
         }
         Matcher id = MESSAGE_ID.matcher(messageId);
-        return id.matches() ? new EnteredFor(id.group(1)) : null;
+        if (!id.matches()) {
+            return null;
+        }
+        return new EnteredFor(id.group(1), id.group(2) == null ? null : Long.valueOf(id.group(2)));
     }
 
     /** Returns the id of this wait's first, second or later draft. */
     public String draftId(int number) {
-        return PREFIX + hash + "-" + number;
+        return PREFIX + hash + "-" + number + (seenUntil == null ? "" : "-" + seenUntil);
     }
 
     boolean is(EventSubscription receiver) {
-        return equals(subscription(receiver.getId()));
+        return hash.equals(hashOf(receiver.getId()));
+    }
+
+    /**
+     * Returns whether another message has answered this wait since the draft of a stored one. Call it in that one's
+     * delivery, under the instance's lock.
+     */
+    boolean wasAnswered(ChannelId channel, String messageId) {
+        InboxSession session = InboxSession.of(Context.getCommandContext());
+        return seenUntil != null
+                && session.instances().messagesWithId(List.of(channel), messageId).stream()
+                        .map(row -> RivalMessages.of(session, row.eventKey(), row.correlationKey(), row.tenantId()))
+                        .anyMatch(rivals -> rivals.deliveredSince(this).isPresent());
     }
 }

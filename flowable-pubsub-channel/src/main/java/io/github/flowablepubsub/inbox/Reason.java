@@ -72,12 +72,12 @@ public enum Reason {
     /** An operator parked the message. */
     PARKED_BY_OPERATOR(Wording.OURS, "An operator parked the message.", "The audit trail has the reason."),
     /**
-     * An operator entered the message for a wait that ended before its delivery. In rows of early releases, the receiver
-     * moved on during the delivery.
+     * An operator entered the message for a wait that ended, or received another message, before its delivery. In rows
+     * of early releases, the receiver moved on during the delivery.
      */
     SUBSCRIPTION_GONE(
             Wording.MAY_QUOTE,
-            "The wait that this message was meant for has ended.",
+            "The wait that this message was meant for has ended, or has received another message.",
             "Discard it if another message has answered that wait.");
 
     /** Whether the error text of a row with a given reason can quote the body. */

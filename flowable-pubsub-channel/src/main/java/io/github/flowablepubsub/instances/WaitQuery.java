@@ -170,7 +170,8 @@ final class WaitQuery {
                 describe(rows, Map.of()).get(0),
                 expected.point().group().tenantId(),
                 keys().valuesOf(rows).getOrDefault(subscription, Map.of()),
-                expected.sources(channels.all()));
+                expected.sources(channels.all()),
+                expected.point().isOptional() || expected.point().group().processDefinition() == null);
     }
 
     SubscriptionKeys keys() {

@@ -26,9 +26,14 @@ public interface InstanceQueries {
      * @param tenant the instance's tenant; empty if it has none
      * @param values its correlation values by parameter; empty if they can't be recovered
      * @param channels those that may bring its message, the likeliest first
+     * @param lasting whether it may keep waiting after a delivery, as a non-interrupting event or a case listener does
      */
     record Awaited(
-            WaitingInstance waiting, String tenant, Map<String, String> values, List<RegisteredChannel> channels) {}
+            WaitingInstance waiting,
+            String tenant,
+            Map<String, String> values,
+            List<RegisteredChannel> channels,
+            boolean lasting) {}
 
     /** Finds a wait, within the caller's transaction; null if the instance has no such subscription. */
     @Nullable

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The message that an instance waits for, as an operator may {@linkplain PubSubInboxService#enter enter} it.
  *
  * @param id the id to enter it with, which names the wait. It stays the same until an entered message for this wait is
- *     finished, so that two operators can't both enter it
+ *     finished, so that two operators can't both enter it. At a boundary event, an event sub-process or a case listener
+ *     it may change sooner; only one of their messages is delivered then
  * @param channel the channel for which the body is made
  * @param channels all channels that may bring the message
  * @param event the event key

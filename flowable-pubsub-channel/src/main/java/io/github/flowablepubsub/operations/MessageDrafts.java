@@ -33,13 +33,19 @@ import org.jspecify.annotations.Nullable;
 /** Drafts the message that a wait needs, from its event's fields and its channel's file. */
 record MessageDrafts(EventDefinitions definitions) {
 
+    /** Gives a draft its id. */
+    interface DraftIds {
+        /** The key is null if the wait does not reveal all of it. */
+        String of(String event, @Nullable String key);
+    }
+
     /**
      * Drafts a message.
      *
      * @param chosen null for the likeliest channel
      * @param values by field name; they replace those of the wait's key
      */
-    MessageDraft draft(String id, Awaited awaited, @Nullable ChannelId chosen, Map<String, String> values) {
+    MessageDraft draft(DraftIds draftIds, Awaited awaited, @Nullable ChannelId chosen, Map<String, String> values) {
         List<RegisteredChannel> channels = withoutDeadLetterChannels(awaited.channels());
         List<ChannelId> ids = channels.stream().map(RegisteredChannel::id).toList();
         if (chosen != null && !ids.contains(chosen)) {
@@ -52,6 +58,7 @@ record MessageDrafts(EventDefinitions definitions) {
                 : Objects.requireNonNullElse(
                         config.onlyEvent(), awaited.waiting().event());
         EventModel model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
+        String id = draftIds.of(event, model == null ? null : wholeKey(awaited, model));
         String problem =
                 model == null ? "No event definition has the key " + Texts.printable(event) : obstacle(channel);
         String late = ifRealMessageComes(channel, event);
@@ -74,6 +81,12 @@ record MessageDrafts(EventDefinitions definitions) {
         }
         writeEventAndTenant(message, config, event, awaited.tenant());
         return new MessageDraft(id, channel.id(), ids, event, fields, message.body(), message.attributes(), null, late);
+    }
+
+    private static @Nullable String wholeKey(Awaited awaited, EventModel model) {
+        return awaited.values().size() == model.getCorrelationParameters().size()
+                ? awaited.waiting().correlationKey()
+                : null;
     }
 
     /** Leaves out the channels that park each message on arrival, unless there are no others. */

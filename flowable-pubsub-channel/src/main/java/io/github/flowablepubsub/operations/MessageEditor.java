@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.EnteredFor;
 import io.github.flowablepubsub.correlation.Outcome;
+import io.github.flowablepubsub.correlation.RivalMessages;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -19,14 +20,12 @@ import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -42,7 +41,6 @@ public final class MessageEditor {
 
     private static final int MAX_RECEIVERS = 10;
     private static final int MAX_FIELD = 1000;
-    private static final int MAX_OF_KEY = 1000;
 
     private static final Pattern FIX_THE_PUBLISHER = Pattern.compile("([Ff]ix the) publisher");
 
@@ -182,34 +180,23 @@ public final class MessageEditor {
     private @Nullable String whyNotFor(InboxSession session, EnteredFor wait, Accepted entered) {
         // The rows are read first. A message that is delivered meanwhile is then either among them, or has ended the
         // wait.
-        InboxMessage arrived = undeliveredLike(session, entered.message());
+        NewMessage message = entered.message();
+        RivalMessages rivals =
+                RivalMessages.of(session, message.eventKey(), message.correlationKey(), message.tenantId());
         if (!correlator.reaches(entered.channel(), entered.reading(), wait)) {
             return "The wait that this message was drafted for has ended, or has another key."
                     + " The real message may have come meanwhile: look at the order again";
         }
+        InboxMessage delivered = rivals.deliveredSince(wait).orElse(null);
+        if (delivered != null) {
+            return "A message with this event and key was delivered after this one was drafted (row " + delivered.id()
+                    + "). It may be the real one: look at the order again";
+        }
+        InboxMessage arrived = rivals.unfinished().orElse(null);
         return arrived == null
                 ? null
                 : "A message with this event and key has already arrived, and is " + Explanation.word(arrived.state())
                         + " (row " + arrived.id() + "). Have that one delivered, or discard it first";
-    }
-
-    private static @Nullable InboxMessage undeliveredLike(InboxSession session, NewMessage entered) {
-        String key = entered.correlationKey();
-        if (key == null) {
-            return null;
-        }
-        return session
-                .instances()
-                .messagesBy(InstanceMapper.InboxColumn.CORRELATION_KEY_, List.of(key), MAX_OF_KEY)
-                .stream()
-                .filter(row ->
-                        !row.state().successors().isEmpty() && Objects.equals(row.eventKey(), entered.eventKey()))
-                // A message without a tenant reaches all tenants.
-                .filter(row -> row.tenantId().isEmpty()
-                        || entered.tenantId().isEmpty()
-                        || row.tenantId().equals(entered.tenantId()))
-                .findFirst()
-                .orElse(null);
     }
 
     /** Rewords a reader's advice for someone who has written the message by hand. */

@@ -3,12 +3,14 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.EnteredFor;
+import io.github.flowablepubsub.correlation.RivalMessages;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -20,6 +22,7 @@ import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.Micros;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +68,17 @@ public final class MessageEntry {
         this.relay = relay;
     }
 
-    /** Drafts a wait's message, with the first of the wait's ids that no finished message has. */
     MessageDraft draft(Awaited awaited, @Nullable ChannelId channel, Map<String, String> values) {
-        EnteredFor wait = EnteredFor.subscription(awaited.waiting().subscription());
+        return drafts.draft((event, key) -> draftId(awaited, event, key), awaited, channel, values);
+    }
+
+    /** Returns the first of the wait's ids that no finished message has. */
+    private String draftId(Awaited awaited, String event, @Nullable String key) {
         List<ChannelId> channels =
                 awaited.channels().stream().map(RegisteredChannel::id).toList();
-        String id = transactions.call(session -> {
+        return transactions.call(session -> {
+            Long seenUntil = awaited.lasting() ? seenUntil(session, event, key) : null;
+            EnteredFor wait = EnteredFor.subscription(awaited.waiting().subscription(), seenUntil);
             int number = 1;
             while (find(session, channels, wait.draftId(number))
                     .filter(row -> row.state().successors().isEmpty())
@@ -79,7 +87,14 @@ public final class MessageEntry {
             }
             return wait.draftId(number);
         });
-        return drafts.draft(id, awaited, channel, values);
+    }
+
+    /** Prefers the key's last delivery to the current time, so that two operators get the same id. */
+    private static long seenUntil(InboxSession session, String event, @Nullable String key) {
+        return key == null
+                ? Micros.of(session.inbox().now())
+                : RivalMessages.of(session, Keys.indexed(event), Keys.column(key), "")
+                        .lastDelivery();
     }
 
     /**

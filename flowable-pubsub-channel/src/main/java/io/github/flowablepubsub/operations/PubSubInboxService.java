@@ -359,8 +359,8 @@ public final class PubSubInboxService {
      * delivery follows asynchronously.
      *
      * <p>The id of a draft names its wait. Such a message is refused if it does not match that wait, if the wait has
-     * ended, or if a message with its event and key is unfinished. It is parked if the wait ends before its delivery. A
-     * message with an id of your own goes to any receiver.
+     * ended or received another message since the draft, or if a message with its event and key is unfinished. It is
+     * parked if the wait ends or receives another message before its delivery. A message with an id of your own goes to any receiver.
      *
      * @param id {@link MessageDraft#id()}, or up to 64 lower-case letters, digits and hyphens of your own. An id is
      *     accepted once for as long as its row is kept, so a call can be repeated safely

@@ -173,6 +173,74 @@ public interface EnterContract {
         assertThat(lab().tasks(wait.instance())).isZero();
     }
 
+    /** Starts an order that creates a task {@code book} for each message, and keeps waiting. */
+    private WaitingInstance waitWithoutEnd(String key, String value) {
+        waitFor(key, "{}");
+        String boundary = "<boundaryEvent id=\"paid\" attachedToRef=\"open\" cancelActivity=\"false\">"
+                + Models.eventOf(key).replace("${auftragId}", value) + "</boundaryEvent>";
+        lab().node
+                .deployProcess(Models.definitions(
+                        key,
+                        Models.chainOf("<receiveTask id=\"open\"/>")
+                                + boundary
+                                + Models.userTask("book")
+                                + Models.flow("paid", "book")));
+        return service().search(lab().startOrder(key, key + "-2")).waiting().get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"known, ${auftragId}, known-2", "computed, ${auftragId.toUpperCase()}, COMPUTED-2"})
+    default void atANonInterruptingEvent_aDraftIsRefusedOnceAnotherMessageIsDelivered(
+            String name, String value, String key) {
+        WaitingInstance wait = waitWithoutEnd(name, value);
+        MessageDraft draft = draft(wait, Map.of("auftragId", key));
+        long real = lab().complete(name, key, "DONE").id();
+
+        assertThat(enter(draft)).asString().contains("Refused", "was delivered", "row " + real);
+        assertThat(lab().tasks(wait.instance())).isEqualTo(1);
+
+        delivered(enter(draft(wait, Map.of("auftragId", key))));
+        assertThat(lab().tasks(wait.instance())).isEqualTo(2);
+    }
+
+    @Test
+    default void atANonInterruptingEvent_anOlderRowThatIsDeliveredLateRefusesTheDraft() {
+        WaitingInstance wait = waitWithoutEnd("older", "${auftragId}");
+        lab().channel("delayed", "{}", "{\"fixedValue\": \"older\"}");
+        ChannelId delayed = new ChannelId("delayed", "");
+        Lab.eventually("deployed", () -> service().inboundChannels().contains(delayed));
+        service().pause(delayed, ChannelPause.Scope.DELIVERY, "erika", "check");
+        var older = lab().complete("delayed", "older-2", "OPEN");
+        lab().complete("older", "older-2", "DONE");
+        MessageDraft draft = draft(wait, Map.of());
+        assertThat(draft(wait, Map.of()).id()).isEqualTo(draft.id());
+
+        service().resume(delayed, "erika", null);
+        lab().done(older);
+
+        assertThat(enter(draft)).asString().contains("Refused", "row " + older.id());
+        assertThat(lab().tasks(wait.instance())).isEqualTo(2);
+    }
+
+    @Test
+    default void atANonInterruptingEvent_anEntryThatTheRealMessageOvertakesIsParked() {
+        WaitingInstance wait = waitWithoutEnd("passed", "${auftragId}");
+        lab().channel("passing", "{}", "{\"fixedValue\": \"passed\"}");
+        MessageDraft draft = draft(wait, Map.of());
+        service().pause(draft.channel(), ChannelPause.Scope.DELIVERY, "erika", "check");
+        long entered = enter(draft).id();
+        lab().complete("passing", "passed-2", "DONE");
+
+        service().resume(draft.channel(), "erika", null);
+
+        Lab.eventually(
+                "settled", () -> service().get(entered).orElseThrow().state().isOutOfQueue());
+        assertThat(lab().tasks(wait.instance())).isEqualTo(1);
+        InboxMessage parked = service().get(entered).orElseThrow();
+        assertThat(parked.reason()).isEqualTo("SUBSCRIPTION_GONE");
+        assertThat(service().discard(parked.seen(), "erika", "it came")).isInstanceOf(RepairResult.Done.class);
+    }
+
     @Test
     default void aDraftMarksRequiredFields_andItsErrorsBlameNoPublisher() {
         MessageDraft draft = draft(

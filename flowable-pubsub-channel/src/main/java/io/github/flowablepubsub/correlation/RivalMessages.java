@@ -1,0 +1,59 @@
+package io.github.flowablepubsub.correlation;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.InboxColumn;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The stored messages with the event and key of an entered one. Any of them may be the real message. */
+@Internal
+public record RivalMessages(List<InboxMessage> rows) {
+
+    private static final int MAX_OF_KEY = 1000;
+
+    /** Reads the messages of all channels. A message without a key has no rivals, and an empty tenant matches all. */
+    public static RivalMessages of(InboxSession session, @Nullable String event, @Nullable String key, String tenant) {
+        if (key == null) {
+            return new RivalMessages(List.of());
+        }
+        return new RivalMessages(
+                session.instances().messagesBy(InboxColumn.CORRELATION_KEY_, List.of(key), MAX_OF_KEY).stream()
+                        .filter(row -> Objects.equals(row.eventKey(), event))
+                        .filter(row -> row.tenantId().isEmpty()
+                                || tenant.isEmpty()
+                                || row.tenantId().equals(tenant))
+                        .toList());
+    }
+
+    public Optional<InboxMessage> unfinished() {
+        return rows.stream().filter(row -> !row.state().successors().isEmpty()).findFirst();
+    }
+
+    /** Returns the time of the last delivery in microseconds since 1970; 0 if there was none. */
+    public long lastDelivery() {
+        return delivered().mapToLong(RivalMessages::deliveredAt).max().orElse(0);
+    }
+
+    /** Returns a message that has answered a lasting wait since its draft was made. */
+    public Optional<InboxMessage> deliveredSince(EnteredFor draft) {
+        Long seen = draft.seenUntil();
+        return delivered()
+                .filter(row -> seen != null && deliveredAt(row) > seen)
+                .findFirst();
+    }
+
+    private Stream<InboxMessage> delivered() {
+        return rows.stream().filter(row -> row.state() == MessageState.DONE && row.reason() == null);
+    }
+
+    /** A delivery writes its end to {@code NEXT_ATTEMPT_}. Neither row ids nor {@code FINISHED_AT_} are in that order. */
+    private static long deliveredAt(InboxMessage row) {
+        return row.seen().micros();
+    }
+}
