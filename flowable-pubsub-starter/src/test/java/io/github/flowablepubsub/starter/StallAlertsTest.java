@@ -132,6 +132,29 @@ class StallAlertsTest {
     }
 
     @Test
+    void aMessageBehindABusyInstanceAlertsAsOldestOpen() {
+        Promtool.assumeInstalled();
+        app.inbound("");
+        String parcels =
+                "<multiInstanceLoopCharacteristics><loopCardinality>2</loopCardinality></multiInstanceLoopCharacteristics>";
+        String steps = Models.chainOf(WAIT.replace("${auftragId}", "P${loopCounter}"), BILL)
+                .replace("\"start\"", "\"begin\"")
+                .replace("\"end\"", "\"billed\"");
+        String instance = app.order("<subProcess id=\"parcels\">" + parcels + steps + "</subProcess>");
+        hang("P0");
+        long running = app.awaitRow("REASON_ = 'IN_WORK'");
+        // The running message must not be the one that alerts.
+        app.sql.update("delete from FLW_PUBSUB_INBOX where ID_ = ?", running);
+
+        long behind = app.awaitRow("MESSAGE_ID_ = '" + app.pay("P1") + "'");
+
+        await().untilAsserted(() -> assertThat(
+                        app.runtime.inbox().diagnose(behind).orElseThrow().toString())
+                .contains(instance));
+        await().untilAsserted(() -> app.observe(traffic).assertFires(idle, "OldestOpen", 12));
+    }
+
+    @Test
     void failuresThatHealOnTheirFirstRetriesAlertNobody() {
         Promtool.assumeInstalled();
         app.inbound("");
@@ -171,7 +194,7 @@ class StallAlertsTest {
             case IN_WORK -> {
                 app.inbound("");
                 app.order(WAIT, BILL);
-                hang();
+                hang("1");
             }
             case NO_MATCH -> receive("", "paid", "{'auftragId': '1'}");
             case NO_EVENT_DEFINITION -> receive("", "unknown", "{}");
@@ -320,11 +343,11 @@ class StallAlertsTest {
         inbox.resume(app.channel(), "erika", null);
     }
 
-    private static void hang() {
+    private static void hang(String key) {
         CountDownLatch answer = new CountDownLatch(1);
         app.billing = execution -> Uninterruptibles.awaitUninterruptibly(answer);
         app.afterwards(answer::countDown);
-        app.pay("1");
+        app.pay(key);
     }
 
     /** Returns the job of a send to a topic that does not exist. */
