@@ -81,6 +81,8 @@ class ParcelOrderTest extends ConsoleFixture {
     /** The booking step hangs until this latch opens. */
     private volatile CountDownLatch ledger = new CountDownLatch(0);
 
+    private volatile boolean ledgerIsDown;
+
     private RuntimeService runtime;
     private JdbcTemplate database;
     private int events;
@@ -89,6 +91,9 @@ class ParcelOrderTest extends ConsoleFixture {
     void setUp() {
         JavaDelegate book = execution -> {
             Uninterruptibles.awaitUninterruptibly(ledger);
+            if (ledgerIsDown) {
+                throw new IllegalStateException("the ledger is down");
+            }
             String order = execution.getVariable("orderId", String.class);
             String parcel = order.replace("SO-", "P-");
             execution.setVariable("parcels", List.of(parcel + "1", parcel + "2", parcel + "3"));
@@ -111,6 +116,7 @@ class ParcelOrderTest extends ConsoleFixture {
 
     @AfterEach
     void releaseTheLedger() {
+        ledgerIsDown = false;
         ledger.countDown();
     }
 
@@ -174,15 +180,19 @@ class ParcelOrderTest extends ConsoleFixture {
     private InboxMessage payBeforeTheDeadline(String order, String instance) {
         inbox.pause(SHOP, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
         InboxMessage payment = pay(order, MessageState.OPEN);
+        passTheDeadline(instance);
+        inbox.resume(SHOP, "erika", "done");
+        awaitState(payment, MessageState.WAITING);
+        return payment;
+    }
+
+    private void passTheDeadline(String instance) {
         ManagementService jobs = app.getBean(ManagementService.class);
         String timer = jobs.createTimerJobQuery()
                 .processInstanceId(instance)
                 .singleResult()
                 .getId();
         jobs.executeJob(jobs.moveTimerToExecutableJob(timer).getId());
-        inbox.resume(SHOP, "erika", "done");
-        awaitState(payment, MessageState.WAITING);
-        return payment;
     }
 
     private String verdict(String search) throws IOException {
@@ -300,7 +310,30 @@ class ParcelOrderTest extends ConsoleFixture {
         String instance = place("SO-60");
         InboxMessage payment = payBeforeTheDeadline("SO-60", instance);
 
-        assertThat(verdict("SO-60"))
+        followTheAdviceForAMissedPayment("SO-60", instance, payment);
+    }
+
+    @Test
+    void aPaymentWhoseDeadlinePassesDuringItsRetriesIsBookedOnce_ifTheAdviceIsFollowed() throws IOException {
+        String instance = place("SO-65");
+        ledgerIsDown = true;
+        InboxMessage payment = pay("SO-65", MessageState.OPEN);
+        String backOff = "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = dateadd(hour, ?, current_timestamp)"
+                + " where ID_ = ? and REASON_ = 'PROCESS_FAILED'";
+        soon().until(() -> database.update(backOff, 1, payment.id()) == 1);
+
+        passTheDeadline(instance);
+        assertThat(verdict("SO-65")).startsWith("The message orderPaid came before the wait ended");
+
+        ledgerIsDown = false;
+        database.update(backOff, 0, payment.id());
+        awaitState(payment, MessageState.WAITING);
+        followTheAdviceForAMissedPayment("SO-65", instance, payment);
+    }
+
+    private void followTheAdviceForAMissedPayment(String order, String instance, InboxMessage payment)
+            throws IOException {
+        assertThat(verdict(order))
                 .startsWith("The message orderPaid came before the wait ended")
                 .contains("move the instance back to “Await payment”");
         runtime.createChangeActivityStateBuilder()
@@ -309,8 +342,8 @@ class ParcelOrderTest extends ConsoleFixture {
                 .changeState();
 
         awaitState(payment, MessageState.DONE);
-        assertThat(bookings).containsOnlyOnce("SO-60");
-        assertThat(verdict("SO-60")).startsWith("This order waits for the message parcelDelivered");
+        assertThat(bookings).containsOnlyOnce(order);
+        assertThat(verdict(order)).startsWith("This order waits for the message parcelDelivered");
         assertThat(texts(".timeline li")).noneMatch(entry -> entry.contains("was completed"));
     }
 
