@@ -146,13 +146,17 @@ record Detection(
 
     /** Returns whether the channel reads both content modes of CloudEvents, and the message is in binary mode. */
     boolean isBinaryModeOfEnvelope() {
+        return readsBothContentModes()
+                && message.getHeaders().containsKey(CloudEvents.TYPE)
+                && CloudEvents.isBinaryMode(message.getHeaders().keySet(), body);
+    }
+
+    boolean readsBothContentModes() {
         KeyDetection detection = config.channelEventKeyDetection();
         return format == BodyFormat.JSON
                 && CloudEvents.TYPE.equals(config.eventKeyAttribute())
-                && message.getHeaders().containsKey(CloudEvents.TYPE)
                 && detection != null
-                && ("type".equals(detection.jsonField()) || "/type".equals(detection.jsonPointerExpression()))
-                && CloudEvents.isBinaryMode(message.getHeaders().keySet(), body);
+                && ("type".equals(detection.jsonField()) || "/type".equals(detection.jsonPointerExpression()));
     }
 
     @Nullable

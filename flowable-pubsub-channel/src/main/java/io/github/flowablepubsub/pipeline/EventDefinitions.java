@@ -2,6 +2,8 @@ package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,7 @@ import org.flowable.eventregistry.api.EventDeployment;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
 import org.flowable.eventregistry.model.EventModel;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +49,13 @@ public final class EventDefinitions {
 
     private record Answer(Known known, long asked, long refreshes) {}
 
+    private record Listing(Map<String, EventModel> byId, long asked, long refreshes) {}
+
     private final EventRegistryEngineConfiguration registry;
     private final Map<Event, Answer> answers = new ConcurrentHashMap<>();
     private final AtomicLong refreshes = new AtomicLong();
     private final AtomicLong changes = new AtomicLong();
+    private volatile Listing listing = new Listing(Map.of(), 0, -1);
 
     public EventDefinitions(EventRegistryEngineConfiguration registry) {
         this.registry = registry;
@@ -61,9 +67,45 @@ public final class EventDefinitions {
         return known == null ? null : known.model();
     }
 
-    /** Returns the definitions that this node has used, without a query. */
-    Stream<EventModel> inUse() {
-        return answers.values().stream().map(answer -> answer.known().model());
+    /**
+     * Returns the latest definition of each event, in all tenants.
+     *
+     * @throws DefinitionsUnavailableException if the database fails
+     */
+    Stream<EventModel> deployed() {
+        long now = System.nanoTime();
+        long refreshed = refreshes.get();
+        Listing current = listing;
+        if (current.refreshes() != refreshed || now - current.asked() >= HOLDS) {
+            try {
+                current = new Listing(list(current.byId()), now, refreshed);
+            } catch (RuntimeException e) {
+                throw DatabaseFailures.isDatabasesFault(e) ? new DefinitionsUnavailableException(e) : e;
+            }
+            listing = current;
+        }
+        return current.byId().values().stream();
+    }
+
+    private Map<String, EventModel> list(Map<String, EventModel> known) {
+        Map<String, EventModel> byId = new HashMap<>();
+        for (EventDefinition definition : registry.getEventRepositoryService()
+                .createEventDefinitionQuery()
+                .latestVersion()
+                .list()) {
+            byId.computeIfAbsent(definition.getId(), id -> known.containsKey(id) ? known.get(id) : parse(definition));
+        }
+        return byId;
+    }
+
+    /** Returns null if the file was just deleted. Loading it through Flowable would also start its deployment's channels. */
+    private @Nullable EventModel parse(EventDefinition definition) {
+        EventResourceEntity file = registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
+                .findResourceByDeploymentIdAndResourceName(definition.getDeploymentId(), definition.getResourceName()));
+        return file == null
+                ? null
+                : registry.getEventJsonConverter()
+                        .convertToEventModel(new String(file.getBytes(), StandardCharsets.UTF_8));
     }
 
     /** Invalidates the cache, so that each definition is queried again on its next use. */

@@ -248,7 +248,7 @@ final class MessageReading {
         PayloadReader fields = new PayloadReader(
                 event,
                 mapping,
-                new SectionsInEffect(config, event.getKey(), definitions),
+                new SectionsInEffect(config, event.getKey(), definitions, source.readsBothContentModes()),
                 source.sources(),
                 source.body(),
                 message.attributes());

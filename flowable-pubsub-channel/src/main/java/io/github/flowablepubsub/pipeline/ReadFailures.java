@@ -57,7 +57,7 @@ final class ReadFailures {
                 .limit(MAX_CAUSES_SHOWN)
                 .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
                 .collect(Collectors.joining(", caused by "));
-        return new ReadResult.Unreadable(Texts.storable(summary, MAX_TEXT)
+        return new ReadResult.Unreadable(Texts.storable(summary, details.isEmpty() ? 2 * MAX_TEXT : MAX_TEXT)
                 + Reason.MESSAGES
                 + (details.isEmpty() ? "none" : Texts.storable(details, MAX_TEXT)));
     }

@@ -2,12 +2,15 @@ package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.MappingSettings;
+import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.MappingAdvice;
 import java.util.Optional;
 import org.flowable.eventregistry.model.EventPayload;
 
 /** Finds the sections of a channel's {@code mapping} that decide how one event is read. */
-record SectionsInEffect(ChannelConfig config, String eventKey, EventDefinitions definitions) implements MappingAdvice {
+record SectionsInEffect(
+        ChannelConfig config, String eventKey, EventDefinitions definitions, boolean readsBothContentModes)
+        implements MappingAdvice {
 
     @Override
     public String sectionOfRoot() {
@@ -20,6 +23,10 @@ record SectionsInEffect(ChannelConfig config, String eventKey, EventDefinitions 
                 .isPresent()) {
             return ofEvent();
         }
+        // A shared path into /data would change what all other paths of the other events mean in binary mode.
+        if (readsBothContentModes && !CloudEvents.readsFromData(config.mapping(eventKey), field)) {
+            return ofEvent();
+        }
         boolean byName = !config.mapping(eventKey).fields().containsKey(field.getName());
         return byName && isDeclaredDifferently(field) ? ofEvent() : SHARED;
     }
@@ -28,7 +35,7 @@ record SectionsInEffect(ChannelConfig config, String eventKey, EventDefinitions 
     private boolean isDeclaredDifferently(EventPayload field) {
         return config.onlyEvent() == null
                 && definitions
-                        .inUse()
+                        .deployed()
                         .map(event -> event.getPayload(field.getName()))
                         .anyMatch(other -> other != null
                                 && (other.isHeader() != field.isHeader()
@@ -41,6 +48,11 @@ record SectionsInEffect(ChannelConfig config, String eventKey, EventDefinitions 
                         .isPresent()
                 ? SHARED
                 : ofEvent();
+    }
+
+    @Override
+    public boolean isMetadata(EventPayload field) {
+        return config.isMetadata(field.getName());
     }
 
     private Optional<MappingSettings> shared() {

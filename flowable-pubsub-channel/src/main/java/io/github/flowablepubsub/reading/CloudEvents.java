@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.reading;
 
 import io.github.flowablepubsub.Internal;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,7 @@ public final class CloudEvents {
      * {@code /data} if the body has the fields only there.
      */
     public static Mapping inBinaryMode(Mapping mapping, EventModel event, Body body) {
-        List<Location> inData = event.getPayload().stream()
-                .flatMap(field -> mapping.locations(field).stream())
-                .filter(location -> location.isWithin(DATA))
-                .toList();
+        List<Location> inData = inData(mapping, event.getPayload());
         if (inData.isEmpty()) {
             return mapping;
         }
@@ -68,9 +66,27 @@ public final class CloudEvents {
         return List.of(Source.of(inBinaryMode(path, "")), Source.of(path));
     }
 
+    /** Returns the locations within {@code /data} from which a mapping reads the fields. */
+    static List<Location> inData(Mapping mapping, Collection<EventPayload> fields) {
+        return fields.stream()
+                .flatMap(field -> mapping.locations(field).stream())
+                .filter(location -> location.isWithin(DATA))
+                .toList();
+    }
+
+    /** Returns whether a mapping looks for a field within {@code /data}. */
+    public static boolean readsFromData(Mapping mapping, EventPayload field) {
+        return !inData(mapping, List.of(field)).isEmpty();
+    }
+
+    /** Prefixes a path into the body with {@code /data}, even if the body has a member of that name. */
+    static String underData(String path) {
+        return path.startsWith(Source.ATTRIBUTE) ? path : DATA + path;
+    }
+
     /** Translates a path into the body of a message in binary mode to one into the structured envelope. */
     static String inEnvelope(String path) {
-        return path.startsWith(Source.ATTRIBUTE) || Location.at(path).isWithin(DATA) ? path : DATA + path;
+        return Location.at(path).isWithin(DATA) ? path : underData(path);
     }
 
     private static String inBinaryMode(String source, String data) {

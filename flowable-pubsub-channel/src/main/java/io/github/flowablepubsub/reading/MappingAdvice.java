@@ -23,6 +23,21 @@ public interface MappingAdvice {
         return SHARED;
     }
 
+    /** Returns the name of the option that takes a field's paths. */
+    default String optionOfPaths(EventPayload field) {
+        return sectionOfPaths(field) + ".fields." + field.getName();
+    }
+
+    /** Returns whether the channel reads CloudEvents in structured and in binary mode. */
+    default boolean readsBothContentModes() {
+        return false;
+    }
+
+    /** Returns whether the channel fills a field from the message's metadata, so that it needs no path. */
+    default boolean isMetadata(EventPayload field) {
+        return false;
+    }
+
     /** Returns the section that makes a field required. */
     default String sectionOfRequired(EventPayload field) {
         return SHARED;

@@ -1,7 +1,12 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.github.flowablepubsub.reading.SimilarPlaces.Place;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,7 +14,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -24,7 +28,7 @@ final class MissingFields {
     /** The most fields of a message whose names are compared with each of its members. */
     private static final int MAX_COMPARED = 10;
 
-    /** In a body with more members and items, proposed paths are not tried, because one might load most of it. */
+    /** In XML with more elements, no paths are proposed, because trying one might load most of it. */
     private static final int MAX_SIZE_TO_TRY = 50_000;
 
     private final Mapping mapping;
@@ -32,19 +36,23 @@ final class MissingFields {
     private final Body body;
     private final Map<String, String> attributes;
     private final List<EventPayload> fields;
+    private final Collection<EventPayload> all;
+    private final List<EventPayload> absent;
     private final FieldSearch search;
     private final SimilarPlaces places;
 
     /**
      * Searches the message.
      *
-     * @param fields the missing fields
+     * @param fields the missing fields to describe
      * @param all all fields of the event
+     * @param absent all fields that the mapping does not find
      * @param detected where the channel reads the event key and the tenant
      */
     MissingFields(
             List<EventPayload> fields,
             Collection<EventPayload> all,
+            List<EventPayload> absent,
             Mapping mapping,
             MappingAdvice sections,
             List<Source> detected,
@@ -55,6 +63,8 @@ final class MissingFields {
         this.attributes = attributes;
         this.body = body;
         this.fields = fields;
+        this.all = all;
+        this.absent = absent;
         Set<String> declared = new HashSet<>();
         all.stream()
                 .filter(field -> !mapping.fields().containsKey(field.getName()))
@@ -80,7 +90,9 @@ final class MissingFields {
                 .filter(evenIfAbsent)
                 .forEach(field -> hints.putIfAbsent(
                         field.getName(),
-                        new FieldHint(expected(field) + "; fix the publisher or set " + option(field), false)));
+                        new FieldHint(
+                                expected(field) + "; fix the publisher or set " + sections.optionOfPaths(field),
+                                false)));
         return hints;
     }
 
@@ -117,30 +129,101 @@ final class MissingFields {
 
     /** Proposes for each field the first candidate from which it can be read, or else describes the likeliest. */
     private Map<EventPayload, String> advise(Multimap<EventPayload, Place> candidates) {
-        Lookup tried = tryAll(candidates.values());
+        if (candidates.isEmpty()) {
+            return Map.of();
+        }
+        Lookup tried = tryAll(candidates.values().stream()
+                .filter(this::isExact)
+                .map(Place::path)
+                .toList());
+        Map<EventPayload, Place> chosen = new LinkedHashMap<>();
+        candidates.asMap().forEach((field, ofField) -> ofField.stream()
+                .takeWhile(place -> !needsSplit(field, place))
+                .filter(place -> isExact(place) && tried != null && fits(field, tried.at(Source.of(place.path()))))
+                .findFirst()
+                .ifPresent(place -> chosen.put(field, place)));
+        movedTogether(chosen)
+                .forEach((field, moved) ->
+                        chosen.merge(field, moved, (a, b) -> a.path().equals(b.path()) ? a : b));
+        boolean hasKey = all.stream().anyMatch(field -> field.isCorrelationParameter() && !absent.contains(field));
+        Proposals proposals = new Proposals(
+                Maps.transformValues(chosen, Place::path), all, hasKey, mapping, sections, body, attributes);
+
         Map<EventPayload, String> advice = new LinkedHashMap<>();
-        candidates
-                .asMap()
-                .forEach((field, ofField) -> advice.put(
-                        field,
-                        ofField.stream()
-                                .takeWhile(place -> !needsSplit(field, place))
-                                .filter(place -> isExact(place)
-                                        && (tried == null || fits(field, tried.at(Source.of(place.path())))))
-                                .findFirst()
-                                .map(place -> withProposal(field, place))
-                                .orElseGet(() -> withoutProposal(field, ofField))));
+        candidates.asMap().forEach((field, ofField) -> {
+            Place place = chosen.get(field);
+            advice.put(
+                    field,
+                    place == null
+                            ? withoutProposal(field, ofField, tried != null)
+                            : place.existing() + " exists; set " + proposals.of(field));
+        });
+        // An error describes only the first fields. Their paths alone would deliver the message without the others.
+        List<EventPayload> shown = advice.keySet().stream()
+                .limit(PayloadReader.MAX_DIAGNOSED)
+                .filter(chosen::containsKey)
+                .toList();
+        if (!shown.isEmpty()) {
+            advice.merge(shown.get(shown.size() - 1), proposals.further(shown), String::concat);
+        }
         return advice;
     }
 
-    /** Looks up the candidates in one pass; null if that costs too much, or fails. */
-    private @Nullable Lookup tryAll(Collection<Place> candidates) {
-        List<Source> paths = candidates.stream()
-                .filter(this::isExact)
-                .map(place -> Source.of(place.path()))
-                .toList();
+    /**
+     * Finds absent fields under the parent to which most of their siblings have moved. That place is likelier than a member
+     * of the same name elsewhere, such as an envelope's {@code id}.
+     */
+    private Map<EventPayload, Place> movedTogether(Map<EventPayload, Place> chosen) {
+        record Move(String from, String to) {}
+        Multiset<Move> moves = LinkedHashMultiset.create();
+        chosen.forEach((field, place) -> plainPaths(field)
+                .map(path -> new Move(parent(path), parent(place.path())))
+                .filter(move -> move.to().startsWith("/") && !move.to().equals(move.from()))
+                .forEach(move -> moves.add(move, field.isCorrelationParameter() ? 2 : 1))); // the key breaks a tie
+        Multimap<EventPayload, String> guesses = LinkedHashMultimap.create();
+        for (Move move : Iterables.limit(Multisets.copyHighestCountFirst(moves).elementSet(), MAX_COMPARED)) {
+            absent.stream()
+                    .filter(field -> !isSettled(field, chosen.get(field)))
+                    .forEach(field -> plainPaths(field)
+                            .filter(path -> path.startsWith(move.from()))
+                            .forEach(path -> guesses.put(
+                                    field,
+                                    move.to() + path.substring(move.from().length()))));
+        }
+        Map<EventPayload, Place> found = new LinkedHashMap<>();
+        Lookup tried = tryAll(guesses.values());
+        guesses.forEach((field, path) -> {
+            if (tried != null && fits(field, tried.at(Source.of(path)))) {
+                found.putIfAbsent(field, new Place(path, path, false));
+            }
+        });
+        return found;
+    }
+
+    /** A guess about other fields overrules neither the key's place, nor a similar name beside the expected one. */
+    private boolean isSettled(EventPayload field, @Nullable Place chosen) {
+        return chosen != null
+                && (field.isCorrelationParameter()
+                        || plainPaths(field).anyMatch(path -> parent(path).equals(parent(chosen.path()))));
+    }
+
+    private Stream<String> plainPaths(EventPayload field) {
+        return sources(field).stream()
+                .filter(source -> !places.steps(source).isEmpty())
+                .map(source -> source.path(body instanceof XmlBody));
+    }
+
+    private static String parent(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
+    /** Looks up paths in one pass; null if that costs too much, or fails. */
+    private @Nullable Lookup tryAll(Collection<String> paths) {
+        if (body instanceof XmlBody && search.size() > MAX_SIZE_TO_TRY) {
+            return null;
+        }
         try {
-            return search.size() > MAX_SIZE_TO_TRY ? null : Lookup.of(paths, body, attributes);
+            return Lookup.of(paths.stream().map(Source::of).toList(), body, attributes);
         } catch (UnreadableException e) {
             return null; // a value that the channel does not read must not park the message
         }
@@ -165,16 +248,20 @@ final class MissingFields {
                 || (value.number() != null && FieldTypes.accepts(field, value.number()));
     }
 
-    private String withoutProposal(EventPayload field, Collection<Place> candidates) {
+    private String withoutProposal(EventPayload field, Collection<Place> candidates, boolean tried) {
         for (Place place : candidates) {
             if (needsSplit(field, place)) {
                 return place.existing() + " exists in a list; " + MappingAdvice.SPLIT;
             }
         }
         Place place = candidates.iterator().next();
+        if (!tried) {
+            return place.existing() + " exists; if the value is there, add its path to "
+                    + sections.optionOfPaths(field);
+        }
         return place.existing()
                 + (isExact(place) ? " exists, without a value that fits; fix the publisher or set " : " exists; set ")
-                + option(field);
+                + sections.optionOfPaths(field);
     }
 
     private boolean readsOnlyByName(EventPayload field) {
@@ -189,24 +276,6 @@ final class MissingFields {
                 .map(source -> "/" + String.join("/", places.steps(source)))
                 .flatMap(steps -> wrapped ? Stream.of(steps, steps.replaceFirst("/[^/]*$", "")) : Stream.of(steps))
                 .anyMatch(steps -> steps.equals(path) || steps.equals(tried));
-    }
-
-    private String withProposal(EventPayload field, Place place) {
-        String path = mapping.ofEnvelope() == null ? place.path() : CloudEvents.inEnvelope(place.path());
-        Mapping written = Objects.requireNonNullElse(mapping.ofEnvelope(), mapping);
-        List<String> current = written.sources(field, body instanceof RawBody).stream()
-                .filter(source -> source.location() == null || !(body instanceof RawBody))
-                .map(source -> source.path(body instanceof XmlBody))
-                .toList();
-        // A root has no fallback, so it would break the messages that have their fields at the top.
-        String root = path.endsWith("/" + field.getName()) && !written.moves(field)
-                ? sections.sectionOfRoot() + ".root if all messages have this shape, or else "
-                : "";
-        return place.existing() + " exists; set " + root + SimilarPlaces.proposal(option(field), current, path);
-    }
-
-    private String option(EventPayload field) {
-        return sections.sectionOfPaths(field) + ".fields." + field.getName();
     }
 
     private List<Source> sources(EventPayload field) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the fields of one event from the attributes and the body of one message. */
 @Internal
 public final class PayloadReader {
-    private static final int MAX_DIAGNOSED = 3;
+    static final int MAX_DIAGNOSED = 3;
 
     /** JSON null, or the start of an object, array or string. Other text, such as {@code 007} or {@code 4711}, stays text. */
     private static final Pattern EMBEDDED_JSON = Pattern.compile("null$|\\s*+[{\\[\"]");
@@ -308,7 +308,15 @@ public final class PayloadReader {
     }
 
     private MissingFields search(List<EventPayload> fields) {
-        return new MissingFields(fields, event.getPayload(), mapping, sections, detected, body, attributes);
+        return new MissingFields(
+                fields,
+                event.getPayload(),
+                missing(field -> !sections.isMetadata(field)),
+                mapping,
+                sections,
+                detected,
+                body,
+                attributes);
     }
 
     private @Nullable Object valueOf(EventPayload field) {

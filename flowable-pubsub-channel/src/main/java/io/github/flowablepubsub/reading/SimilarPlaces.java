@@ -47,8 +47,11 @@ final class SimilarPlaces {
 
     /** Words the proposal to add a path. The current ones stay first, so that messages which use them are still read. */
     static String proposal(String option, List<String> current, String added) {
-        return Stream.concat(current.stream(), Stream.of(added))
-                .map(path -> TextNode.valueOf(path).toString())
+        return proposal(option, Stream.concat(current.stream(), Stream.of(added)));
+    }
+
+    static String proposal(String option, Stream<String> paths) {
+        return paths.map(path -> TextNode.valueOf(path).toString())
                 .collect(Collectors.joining(", ", option + " to [", "]"));
     }
 

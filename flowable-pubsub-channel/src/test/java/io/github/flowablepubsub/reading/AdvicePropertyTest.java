@@ -1,57 +1,121 @@
 package io.github.flowablepubsub.reading;
 
-import static io.github.flowablepubsub.reading.ReaderLab.json;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RepairResult;
+import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where an error proposes paths, applying them reads that message, and still reads those that worked. */
+/** Where an error proposes paths, applying them delivers that message, and still delivers those that worked. */
+@Tag("extended")
+@Tag("once")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdvicePropertyTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern PROPOSAL = Pattern.compile("((?:mapping|eventFilter)[\\w.]+) to (\\[\".*?\"])");
-    private static final int SEEDS = 80;
+    private static final int SEEDS = Integer.getInteger("advice.seeds", 40);
+    private static final String CHANNEL = "orders";
+    private static final List<String> EVENTS = List.of("paid", "packed");
+    private static final String KEY = "orderId";
+    private static final String SHOP = "shopId";
 
-    /** The publisher's changes, as regular expression and replacement for a path. Each must lead to a proposal. */
-    private static final List<List<String>> RENAMES =
-            List.of(List.of("Id$", "_id"), List.of("Id$", "ID"), List.of("Id$", "IdV"));
+    /** The fields beside the key. The envelope of a CloudEvent has an {@code id} too. */
+    private static final List<String> FIELDS = List.of("id", "amount", "currency", "city");
+
+    /** Changes that must lead to a proposal. */
+    private static final List<Change> RENAMES =
+            List.of(new Change("Id$", "_id", false), new Change("Id$", "ID", false), new Change("Id$", "IdV", false));
 
     /** Changes after which a proposal may be impossible. */
-    private static final List<List<String>> MOVES = List.of(
-            List.of("/(\\w+)$", "/head/$1"),
-            List.of(".*/", "attribute:"),
-            List.of("Id$", "/number"),
-            List.of("/(data|payment)/", "/$1V/"),
-            List.of("/(data|payment)/.*", "/$1V/other"));
+    private static final List<Change> MOVES = List.of(
+            new Change("/(\\w+)$", "/head/$1", false),
+            new Change("/(\\w+)$", "/head/$1", true),
+            new Change(".*/", "attribute:", false),
+            new Change("Id$", "/number", false),
+            new Change("/(sale|payment)/", "/$1V/", true),
+            new Change("/(sale|payment)/.*", "/$1V/other", false));
 
-    private final ReaderLab lab = new ReaderLab();
-    private final List<String> events = List.of(event("orderId:string:key"), event("orderId:string:key"));
+    private final Lab lab = Lab.start(TestDatabase.H2).channel(CHANNEL, "{}");
+    private final PubSubInboxService operator = lab.node.pubsub.inbox();
+    private int orders;
 
-    private record Message(String body, Map<String, String> attributes) {
-        ReaderLab.Result readBy(ReaderLab.Channel channel) {
-            return channel.read(body.getBytes(UTF_8), attributes);
+    private enum Format {
+        JSON,
+        XML,
+        BINARY_MODE,
+        STRUCTURED_MODE
+    }
+
+    /**
+     * A kind of channel.
+     *
+     * @param data what the channel's paths into the data begin with
+     * @param formats those that the channel reads from the start
+     */
+    private record Setup(String data, List<Format> formats) {
+        static final Setup PLAIN = new Setup("", List.of(Format.JSON));
+        static final Setup XML = new Setup("/o", List.of(Format.XML));
+        static final Setup ENVELOPE = new Setup("/data", List.of(Format.BINARY_MODE, Format.STRUCTURED_MODE));
+        static final Setup BINARY_SO_FAR = new Setup("", List.of(Format.BINARY_MODE));
+    }
+
+    /** How a publisher changes the path of a value, and perhaps those of the fields beside it. */
+    private record Change(String regex, String replacement, boolean withSiblings) {
+        Map<String, String> of(String name, Map<String, String> paths) {
+            String parent = Objects.requireNonNull(paths.get(name)).replaceFirst("\\w+$", "");
+            Map<String, String> changed = new TreeMap<>(paths);
+            changed.replaceAll((other, path) ->
+                    other.equals(name) || (withSiblings && FIELDS.contains(other) && path.equals(parent + other))
+                            ? path.replaceFirst(regex, replacement)
+                            : path);
+            return changed;
         }
+    }
+
+    /** The shape of a message: where its data has each value, and how many items it has besides. */
+    private record Shape(Format format, String event, Map<String, String> paths, int padding) {
+        Shape(Format format, String event, Map<String, String> paths) {
+            this(format, event, paths, 0);
+        }
+    }
+
+    private record Sent(Shape shape, String id, String instance) {}
+
+    @BeforeAll
+    void deployReceivers() {
+        EVENTS.forEach(event -> deployReceiver(event, KEY, ""));
     }
 
     @AfterAll
@@ -65,131 +129,247 @@ class AdvicePropertyTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aProposalRepairsItsMessage_andBreaksNoOther(int seed) throws IOException {
+    void aProposalDeliversItsMessage_andBreaksNoOther(int seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
-        boolean xml = random.nextInt(3) == 0;
-        String top = xml ? "/o" : "";
-        String shop = top + "/shopId";
-        ObjectNode options = options(random, top).put("deserializerType", xml ? "xml" : "json");
-        options.putArray("eventFilter")
-                .addObject()
-                .put("path", shop)
-                .putArray("in")
-                .add("7");
-        ReaderLab.Channel before = deploy(options);
-        List<Message> messages = new ArrayList<>();
-        events.forEach(event -> messages.add(message(xml, event, keyPath(options, event, top), shop)));
-        assertAllAreRead(messages, before, "before the change");
+        Setup setup = List.of(Setup.PLAIN, Setup.XML, Setup.ENVELOPE, Setup.BINARY_SO_FAR)
+                .get(seed % 4);
+        ObjectNode options = options(setup);
+        addSections(options, random, setup.data());
+        List<Shape> working = deployWithWorkingShapes(options, setup);
+        Map<String, String> paths = paths(options, "paid", setup);
 
-        boolean ofFilter = random.nextInt(4) == 0;
-        boolean renames = ofFilter || random.nextBoolean();
-        List<List<String>> changes = renames ? RENAMES : MOVES;
-        List<String> change = changes.get(random.nextInt(changes.size()));
-        UnaryOperator<String> changed = path -> path.replaceFirst(change.get(0), change.get(1));
-        String key = keyPath(options, events.get(0), top);
-        Message broken = ofFilter
-                ? message(xml, events.get(0), key, changed.apply(shop))
-                : message(xml, events.get(0), changed.apply(key), shop);
-
-        String error = broken.readBy(before).reading().toString();
-        if (apply(error, options)) {
-            messages.add(broken);
-            assertAllAreRead(messages, deploy(options), error);
-        } else {
-            assertThat(renames).as("%s has no proposal: %s", broken, error).isFalse();
+        if (setup.equals(Setup.BINARY_SO_FAR) && random.nextInt(3) > 0) {
+            boolean proposed = followAdvice(new Shape(Format.STRUCTURED_MODE, "paid", paths), options, working);
+            assertThat(proposed || paths.toString().contains("referenceId")).isTrue();
+            return;
         }
+        String name = random.nextInt(4) == 0 ? SHOP : KEY;
+        boolean renames = name.equals(SHOP) || random.nextInt(3) == 0;
+        List<Map<String, String>> changes = (renames ? RENAMES : MOVES)
+                .stream()
+                        .map(change -> change.of(name, paths))
+                        .filter(changed -> !changed.equals(paths))
+                        .toList();
+        Shape broken = new Shape(oneOf(setup.formats(), random), "paid", oneOf(changes, random));
+
+        assertThat(followAdvice(broken, options, working) || !renames)
+                .as("%s has a proposal", broken)
+                .isTrue();
     }
 
     @Test
-    void aProposalLeavesAnotherEventItsHeader() throws IOException {
-        ObjectNode options = JSON.createObjectNode().put("eventKeyAttribute", "type");
-        Message header = message(false, event("parcelId:string:key:header"), "attribute:parcelId");
-        Message renamed = message(false, event("parcelId:string:key"), "/parcel_id");
-        ReaderLab.Channel before = deploy(options);
-        assertAllAreRead(List.of(header), before, "before the change");
+    void aProposalLeavesItsHeaderToAnEventThatHasNotComeYet() throws IOException {
+        deployReceiver("sent", "parcelId", ":header");
+        deployReceiver("lost", "parcelId", "");
+        ObjectNode options = options(Setup.PLAIN);
+        deploy(options);
+        Map<String, String> paths = paths(options, "sent", Setup.PLAIN);
+        Shape header = new Shape(Format.JSON, "sent", new Change(".+", "attribute:parcelId", false).of(KEY, paths));
+        Shape renamed = new Shape(Format.JSON, "lost", new Change(".+", "/parcel_id", false).of(KEY, paths));
 
-        String error = renamed.readBy(before).reading().toString();
-
-        assertThat(apply(error, options)).isTrue();
-        assertAllAreRead(List.of(header, renamed), deploy(options), error);
+        assertThat(followAdvice(renamed, options, List.of(header))).isTrue();
     }
 
-    /** Gives the shared section and that of each event a root, a path and a required field, or not. */
-    private ObjectNode options(SplittableRandom random, String top) {
-        ObjectNode options = JSON.createObjectNode().put("eventKeyAttribute", "type");
-        List<String> sections = List.of("", "/events/" + events.get(0), "/events/" + events.get(1));
-        List<String> parents = List.of("/data", "/payment", "/parcel");
-        for (int i = 0; i < sections.size(); i++) {
-            ObjectNode section = options.withObject("/mapping" + sections.get(i));
-            if (random.nextInt(3) == 0) {
-                section.put("root", top + parents.get(i));
-            }
-            if (random.nextInt(4) == 0) {
-                section.putObject("fields").put("orderId", top + parents.get(i) + "/referenceId");
-            }
-            if (random.nextInt(4) == 0) {
-                section.putArray("required").add("orderId");
-            }
-        }
-        return options;
+    @ParameterizedTest
+    @CsvSource({"JSON, /order_id, true", "JSON, /order_id/number, false", "XML, /order_id/number, false"})
+    void aLargeBodyGetsNoWrongProposal(Format format, String path, boolean proposed) throws IOException {
+        Setup setup = format == Format.XML ? Setup.XML : Setup.PLAIN;
+        ObjectNode options = options(setup);
+        List<Shape> working = deployWithWorkingShapes(options, setup);
+        Map<String, String> paths = new Change(".+", path, false).of(KEY, paths(options, "paid", setup));
+
+        assertThat(followAdvice(new Shape(format, "paid", paths, 50_001), options, working))
+                .isEqualTo(proposed);
     }
 
-    private static String keyPath(ObjectNode options, String event, String top) {
-        JsonNode shared = options.path("mapping");
-        JsonNode own = shared.path("events").path(event);
-        String byName = own.path("root").asText(shared.path("root").asText(top)) + "/orderId";
-        return own.at("/fields/orderId").asText(shared.at("/fields/orderId").asText(byName));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberNamedDataIsNotMistakenForThatOfTheEnvelope(boolean envelope) throws IOException {
+        Setup setup = envelope ? Setup.ENVELOPE : Setup.BINARY_SO_FAR;
+        ObjectNode options = options(setup);
+        List<Shape> working = deployWithWorkingShapes(options, setup);
+        Map<String, String> paths = new Change("^", "/data", false).of(KEY, paths(options, "paid", setup));
+
+        assertThat(followAdvice(new Shape(Format.BINARY_MODE, "paid", paths), options, working))
+                .isTrue();
     }
 
-    /** Sets each option as the error proposes, and returns whether there was one. */
-    private static boolean apply(String error, ObjectNode options) throws IOException {
+    /** Publishes a message, deploys what its error proposes, and retries it. Returns whether there was a proposal. */
+    private boolean followAdvice(Shape broken, ObjectNode options, List<Shape> working) throws IOException {
+        Sent sent = publish(broken);
+        InboxMessage row = settled(sent);
+        assertThat(row.state()).as("%s", broken).isIn(MessageState.PARKED, MessageState.DISCARDED);
+        String error = Objects.requireNonNull(row.error());
         List<MatchResult> proposals = PROPOSAL.matcher(error).results().toList();
+        if (proposals.isEmpty()) {
+            return false;
+        }
         for (MatchResult proposal : proposals) {
             JsonPointer option = JsonPointer.compile("/" + proposal.group(1).replace('.', '/'));
             options.withObject(option.head())
                     .set(option.last().getMatchingProperty(), JSON.readTree(proposal.group(2)));
         }
-        return !proposals.isEmpty();
+        deploy(options);
+        assertThat(operator.retry(row.seen(), "erika")).isInstanceOf(RepairResult.Done.class);
+
+        assertAllAreBooked(working, error);
+        assertBookedOnce(sent, error);
+        return true;
     }
 
-    /** Builds a message that has the value 7 at each path. */
-    private static Message message(boolean xml, String event, String... paths) {
-        ObjectNode body = JSON.createObjectNode();
-        Map<String, String> attributes = new HashMap<>(Map.of("type", event));
-        for (String path : paths) {
-            if (path.startsWith(Source.ATTRIBUTE)) {
-                attributes.put(path.substring(Source.ATTRIBUTE.length()), "7");
-            } else {
-                JsonPointer pointer = JsonPointer.compile(path);
-                body.withObject(pointer.head())
-                        .put(pointer.last().getMatchingProperty(), "7")
-                        .put("note", "n");
+    private List<Shape> deployWithWorkingShapes(ObjectNode options, Setup setup) {
+        deploy(options);
+        List<Shape> working = new ArrayList<>();
+        for (String event : EVENTS) {
+            setup.formats().forEach(format -> working.add(new Shape(format, event, paths(options, event, setup))));
+        }
+        assertAllAreBooked(working, "before the change");
+        return working;
+    }
+
+    private void assertAllAreBooked(List<Shape> shapes, String context) {
+        List<Sent> all = shapes.stream().map(this::publish).toList();
+        all.forEach(sent -> assertBookedOnce(sent, context));
+    }
+
+    private void assertBookedOnce(Sent sent, String context) {
+        InboxMessage row = settled(sent);
+        assertThat(row.state())
+                .as("%s, %s. Now: %s", sent.shape(), context, row.error())
+                .isEqualTo(MessageState.DONE);
+        assertThat(lab.node.engine.getRuntimeService().getVariables(sent.instance()))
+                .as("%s, %s", sent.shape(), context)
+                .containsAllEntriesOf(Maps.toMap(FIELDS, field -> "the " + field));
+        assertThat(lab.tasks(sent.instance())).isOne();
+    }
+
+    private InboxMessage settled(Sent sent) {
+        String where = "MESSAGE_ID_ = '" + sent.id() + "' and STATE_ <> 'OPEN'";
+        Lab.eventually("a delivery attempt", () -> !lab.inbox.rows(where).isEmpty());
+        return operator.get(lab.inbox.rows(where).get(0).id()).orElseThrow();
+    }
+
+    private static ObjectNode options(Setup setup) {
+        boolean cloudEvents = setup.formats().contains(Format.BINARY_MODE);
+        ObjectNode options = JSON.createObjectNode()
+                .put("key", CHANNEL)
+                .put("channelType", "inbound")
+                .put("type", "pubsub")
+                .put("subscription", CHANNEL + "-sub")
+                .put("deserializerType", setup.equals(Setup.XML) ? "xml" : "json")
+                .put("eventKeyAttribute", cloudEvents ? "ce-type" : "type");
+        if (cloudEvents) {
+            options.putObject("channelEventKeyDetection").put("jsonField", "type");
+        }
+        if (setup.equals(Setup.ENVELOPE)) {
+            options.putObject("mapping").put("root", setup.data());
+        }
+        options.putArray("eventFilter")
+                .addObject()
+                .put("path", (cloudEvents ? "/data" : setup.data()) + "/" + SHOP)
+                .putArray("in")
+                .add("the " + SHOP);
+        return options;
+    }
+
+    /** Gives the shared section and that of each event a root, a path and a required field, or not. */
+    private static void addSections(ObjectNode options, SplittableRandom random, String data) {
+        List<String> sections = List.of("", "/events/paid", "/events/packed");
+        List<String> parents = List.of("/sale", "/payment", "/parcel");
+        for (int i = 0; i < sections.size(); i++) {
+            ObjectNode section = options.withObject("/mapping" + sections.get(i));
+            if (random.nextInt(3) == 0) {
+                section.put("root", data + parents.get(i));
+            }
+            if (random.nextInt(4) == 0) {
+                section.putObject("fields").put(KEY, data + parents.get(i) + "/referenceId");
+            }
+            if (random.nextInt(4) == 0) {
+                section.putArray("required").add(KEY);
             }
         }
-        return new Message(xml ? xml(body) : body.toString(), attributes);
     }
 
-    private static String xml(JsonNode node) {
-        return node.asText()
-                + node.properties().stream()
-                        .map(member -> "<%s>%s</%1$s>".formatted(member.getKey(), xml(member.getValue())))
-                        .collect(Collectors.joining());
+    /** Returns where the channel expects each value within the data. */
+    private static Map<String, String> paths(ObjectNode options, String event, Setup setup) {
+        JsonNode shared = options.path("mapping");
+        JsonNode own = shared.path("events").path(event);
+        String root = own.path("root").asText(shared.path("root").asText(setup.data()));
+        Map<String, String> paths = new TreeMap<>(Maps.toMap(FIELDS, field -> root + "/" + field));
+        paths.put(
+                KEY, own.at("/fields/" + KEY).asText(shared.at("/fields/" + KEY).asText(root + "/" + KEY)));
+        paths.replaceAll((name, path) -> path.substring(setup.data().length()));
+        paths.put(SHOP, "/" + SHOP);
+        return paths;
     }
 
-    private static void assertAllAreRead(List<Message> messages, ReaderLab.Channel channel, String context) {
-        for (Message message : messages) {
-            assertThat(message.readBy(channel).text())
-                    .as("%s, %s", message, context)
-                    .endsWith("Id=7}");
+    /** Starts an order, and publishes its message. */
+    private Sent publish(Shape shape) {
+        String order = "A-" + ++orders;
+        ObjectNode data = JSON.createObjectNode();
+        Map<String, String> attributes = new HashMap<>();
+        shape.paths().forEach((name, path) -> {
+            String value = name.equals(KEY) ? order : "the " + name;
+            if (path.startsWith(Source.ATTRIBUTE)) {
+                attributes.put(path.substring(Source.ATTRIBUTE.length()), value);
+            } else {
+                JsonPointer pointer = JsonPointer.compile(path);
+                data.withObject(pointer.head())
+                        .put(pointer.last().getMatchingProperty(), value)
+                        .put("note", "n");
+            }
+        });
+        IntStream.range(0, shape.padding())
+                .forEach(i -> data.withArray("/lines").add(i));
+        ObjectNode body = shape.format() == Format.STRUCTURED_MODE
+                ? JSON.createObjectNode().set("data", data)
+                : data;
+        Map<String, String> context = Map.of("specversion", "1.0", "type", shape.event(), "id", "e-" + orders);
+        switch (shape.format()) {
+            case JSON, XML -> attributes.put("type", shape.event());
+            case BINARY_MODE -> context.forEach((name, value) -> attributes.put("ce-" + name, value));
+            case STRUCTURED_MODE -> context.forEach(body::put);
         }
+        String instance = lab.startOrder(shape.event(), order);
+        String text = shape.format() == Format.XML ? xml("o", body) : body.toString();
+        return new Sent(shape, lab.server.publish(CHANNEL, text, attributes), instance);
     }
 
-    private String event(String fields) {
-        return lab.channel(fields, "").registered().id().key();
+    private static String xml(String name, JsonNode node) {
+        StringBuilder content = new StringBuilder(node.asText());
+        if (node.isArray()) {
+            node.forEach(item -> content.append(xml("item", item)));
+        }
+        node.properties().forEach(member -> content.append(xml(member.getKey(), member.getValue())));
+        return "<" + name + ">" + content + "</" + name + ">";
     }
 
-    private ReaderLab.Channel deploy(ObjectNode options) {
-        String json = options.toString();
-        return lab.channel("unused:string", json.substring(1, json.length() - 1));
+    /** Deploys an event, and a process that opens a task for each of its messages. */
+    private void deployReceiver(String event, String key, String flags) {
+        String fields = FIELDS.stream().map(field -> " " + field + ":string").collect(Collectors.joining());
+        String variables = FIELDS.stream()
+                .map("<flowable:eventOutParameter source='%1$s' target='%1$s'/>"::formatted)
+                .collect(Collectors.joining());
+        String wait =
+                """
+                <intermediateCatchEvent id="wait"><extensionElements>
+                  <flowable:eventType>%s</flowable:eventType>
+                  <flowable:eventCorrelationParameter name="%s" value="${auftragId}"/>%s
+                </extensionElements></intermediateCatchEvent>
+                """
+                        .formatted(event, key, variables);
+        lab.node.deployEvents(Map.of(event + ".event", ReaderLab.event(event, key + ":string:key" + flags + fields)));
+        lab.node.deployProcess(Models.definitions(
+                event, Models.chainOf(wait, Models.userTask("booked")) + Models.flow("wait", "wait")));
+    }
+
+    private void deploy(ObjectNode options) {
+        lab.node.deployEvents(Map.of(CHANNEL + ".channel", options.toString()));
+        // A preview loads the new version at once.
+        operator.preview(new ChannelId(CHANNEL, ""), new byte[0], Map.of());
+    }
+
+    private static <T> T oneOf(List<T> choices, SplittableRandom random) {
+        return choices.get(random.nextInt(choices.size()));
     }
 }

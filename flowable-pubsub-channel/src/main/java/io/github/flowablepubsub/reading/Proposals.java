@@ -1,0 +1,123 @@
+package io.github.flowablepubsub.reading;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.flowable.eventregistry.model.EventPayload;
+
+/** Words the options that read fields from new places, and still read the messages that worked. */
+final class Proposals {
+
+    /** More would not fit into a row's error. */
+    private static final int MAX_FURTHER = 8;
+
+    private final Mapping written;
+    private final MappingAdvice sections;
+    private final Body body;
+    private final Collection<EventPayload> all;
+    private final Map<EventPayload, String> added = new LinkedHashMap<>();
+
+    /** Whether the event gets its first path into a CloudEvent's data, which makes all its paths those of the envelope. */
+    private final boolean entersData;
+
+    /** Whether the key was read from the envelope, which suggests that the paths were written for structured mode. */
+    private final boolean keyInEnvelope;
+
+    /**
+     * Translates the new places into paths of the channel file.
+     *
+     * @param found where the message has fields that the mapping misses
+     * @param all all fields of the event
+     * @param hasKey whether the mapping finds a correlation value in the message
+     */
+    Proposals(
+            Map<EventPayload, String> found,
+            Collection<EventPayload> all,
+            boolean hasKey,
+            Mapping mapping,
+            MappingAdvice sections,
+            Body body,
+            Map<String, String> attributes) {
+        this.written = Objects.requireNonNullElse(mapping.ofEnvelope(), mapping);
+        this.sections = sections;
+        this.body = body;
+        this.all = all;
+        List<Location> inData = CloudEvents.inData(written, all);
+        entersData = sections.readsBothContentModes()
+                && inData.isEmpty()
+                && found.values().stream().anyMatch(path -> Location.at(path).isWithin(CloudEvents.DATA));
+        boolean binary = mapping.ofEnvelope() != null
+                || (entersData
+                        && attributes.containsKey(CloudEvents.TYPE)
+                        && CloudEvents.isBinaryMode(attributes.keySet(), body));
+        keyInEnvelope = hasKey && !binary;
+        boolean pathsKeepData = !inData.isEmpty() && inData.equals(CloudEvents.inData(mapping, all));
+        added.putAll(found);
+        if (binary) {
+            added.replaceAll(
+                    (field, path) -> pathsKeepData ? CloudEvents.inEnvelope(path) : CloudEvents.underData(path));
+        }
+    }
+
+    /** Returns the option to set for a field that was found, with its value. */
+    String of(EventPayload field) {
+        // A root has no fallback, so it would break the messages that have their fields at the top.
+        String root = Objects.requireNonNull(added.get(field)).endsWith("/" + field.getName()) && !written.moves(field)
+                ? sections.sectionOfRoot() + ".root if all messages have this shape, or else "
+                : "";
+        return root + setting(field);
+    }
+
+    /** Returns a sentence to append, with what must be set together with the named fields; empty if there is nothing. */
+    String further(Collection<EventPayload> named) {
+        List<EventPayload> others = all.stream()
+                .filter(field -> !named.contains(field))
+                .filter(field -> added.containsKey(field) || (entersData && hasPathIntoBody(field)))
+                .toList();
+        if (others.isEmpty()) {
+            return "";
+        }
+        return others.stream()
+                .limit(MAX_FURTHER)
+                .map(this::setting)
+                .collect(Collectors.joining(
+                        ", ",
+                        entersData
+                                ? ". Paths outside /data then mean attributes in binary mode, so also set "
+                                : ". With these paths, also set ",
+                        others.size() > MAX_FURTHER ? ", and likewise for the remaining fields" : ""));
+    }
+
+    private boolean hasPathIntoBody(EventPayload field) {
+        return written.fields().containsKey(field.getName())
+                ? !written.locations(field).isEmpty()
+                : !field.isNotForBody() && !field.isFullPayload() && !sections.isMetadata(field);
+    }
+
+    private String setting(EventPayload field) {
+        List<String> paths = new ArrayList<>();
+        written.sources(field, body instanceof RawBody).stream()
+                .filter(source -> source.location() == null || !(body instanceof RawBody))
+                .flatMap(source -> kept(source.path(body instanceof XmlBody)))
+                .forEach(paths::add);
+        if (added.containsKey(field)) {
+            paths.add(added.get(field));
+        }
+        return SimilarPlaces.proposal(
+                sections.optionOfPaths(field), paths.stream().distinct());
+    }
+
+    /** Returns the paths that read what a current one has read so far. */
+    private Stream<String> kept(String path) {
+        if (!entersData) {
+            return Stream.of(path);
+        }
+        String inData = CloudEvents.underData(path);
+        return keyInEnvelope ? Stream.of(path, inData) : Stream.of(inData, path);
+    }
+}
