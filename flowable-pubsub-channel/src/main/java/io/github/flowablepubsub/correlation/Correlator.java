@@ -18,6 +18,7 @@ import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -418,11 +419,13 @@ public class Correlator {
      * receivers.
      *
      * @param receiver the id of an execution, process instance, plan item instance or case instance
+     * @return the change that finishes the message's row
      * @throws NotReceivingException if that receiver can't take the message now; nothing was changed
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Triggered deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
-        Route route = routeByHand(channel, () -> reader.readWithBody(channel, message));
+    public RowChange deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
+        ParsedMessage parsed = reader.parseOnce(channel, message);
+        Route route = routeByHand(channel, parsed::resultWithBody);
         locks.beginSearch(message);
         EventSubscription to =
                 underLocks(locks, () -> ReceiverSelection.byHand(route.find(), receiver, receivers::details), List::of);
@@ -436,7 +439,7 @@ public class Correlator {
             EndedBranches.updateTheirScopes();
             return notifyAppConsumers(route.event);
         });
-        return new Triggered(TriggeredReceivers.of(to));
+        return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());
     }
 
     /**

@@ -7,11 +7,9 @@ import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.PendingMessage;
-import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
-import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
@@ -153,10 +151,7 @@ final class ClaimedMessage {
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.diagnose(session, channel, row));
         RowChange change = Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
-        String note = parsed == null ? null : parsed.parsed().note();
-        return note != null && change.state() == MessageState.DONE
-                ? change.withError(ErrorText.ofNote(note).stored())
-                : change;
+        return change.withNote(parsed == null ? null : parsed.parsed().note());
     }
 
     /**

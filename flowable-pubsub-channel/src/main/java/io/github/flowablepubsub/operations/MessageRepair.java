@@ -32,7 +32,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.RowChange;
-import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.MessageMdc;
@@ -201,17 +200,17 @@ public final class MessageRepair {
         long start = System.nanoTime();
         Work delivered = (session, row, locks) -> {
             requireUnfinished(row);
-            Supplier<Triggered> delivery = prepareDelivery(session, row, to, locks);
+            Supplier<RowChange> delivery = prepareDelivery(session, row, to, locks);
             List<DoubleToken> twins = tokens.twinsOf(session, to, locks);
             if (removal != null) {
                 // Before the delivery, so that the receiver finds them gone at a join or at its end.
                 tokens.removeAll(session, twins, removal, problem -> refused(row, problem));
             }
-            Triggered triggered = delivery.get();
-            write(session, row, RowChange.delivered(triggered), by);
+            RowChange done = delivery.get();
+            write(session, row, done, by);
             action.audit(
                     session,
-                    ActionMapper.Subject.of(row, triggered.firstInstance()),
+                    ActionMapper.Subject.of(row, done.triggered().firstInstance()),
                     formerState(row) + EarlierDeliveries.note(removal == null ? twins : List.of()));
             return new Changed(row, MessageState.DONE, row.lane());
         };
@@ -227,7 +226,7 @@ public final class MessageRepair {
     }
 
     /** Refuses a message that can't be delivered by hand, and otherwise returns its delivery. */
-    private Supplier<Triggered> prepareDelivery(
+    private Supplier<RowChange> prepareDelivery(
             InboxSession session, InboxMessage row, String receiver, InstanceLocks locks) {
         RegisteredChannel channel = channels.find(row.channel()).orElse(null);
         if (row.state() != MessageState.PARKED) {

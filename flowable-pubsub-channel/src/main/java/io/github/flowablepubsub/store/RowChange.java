@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.OffsetDateTime;
@@ -92,6 +93,13 @@ public record RowChange(
     public RowChange withError(String text) {
         return new RowChange(
                 state, reason, nextAttempt, expiresAt, failedSince, text, waiting, raisesAlert, awaited, triggered);
+    }
+
+    /** Returns a copy with the note of the message's reading, if there is one and this change finishes the delivery. */
+    public RowChange withNote(@Nullable String note) {
+        return note != null && state == MessageState.DONE
+                ? withError(ErrorText.ofNote(note).stored())
+                : this;
     }
 
     public RowChange at(OffsetDateTime time) {

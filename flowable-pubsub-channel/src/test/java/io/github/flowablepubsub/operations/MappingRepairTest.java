@@ -151,6 +151,24 @@ class MappingRepairTest {
     }
 
     @Test
+    void aRowThatAnOperatorDeliversNotesItToo() {
+        lab.node.deployEvents(Map.of("picked.event", Models.event("picked")));
+        lab.node.deployProcess(Models.chain("picking", Models.catchEvent("wait", "picked"), Models.userTask("pack")));
+        create(
+                "chosen",
+                "{'parking': {'onArrival': true}}",
+                "'eventKeyAttribute': 'type', 'mapping': {'root': '/orders/0'}");
+        String instance = lab.startOrder("picking", "C-1");
+        String body = json("{'orders': [{'auftragId': 'C-1'}, {'auftragId': 'C-2'}]}");
+        InboxMessage parked = message(lab.server.publish("chosen", body, Map.of("type", "picked")), "PARKED");
+
+        operator.deliver(parked.seen(), instance, "erika");
+
+        assertThat(lab.tasks(instance)).isOne();
+        assertThat(operator.diagnose(parked.id()).orElseThrow().nextStep()).contains("/orders/0");
+    }
+
+    @Test
     void aPreviewUsesWhatWasJustDeployed() {
         lab.server.createSubscription("fresh-sub", lab.server.createTopic("fresh"));
         for (int version = 0; version < 20; version++) {
