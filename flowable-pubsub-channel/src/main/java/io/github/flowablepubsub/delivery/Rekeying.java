@@ -12,6 +12,7 @@ import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
@@ -42,7 +43,7 @@ public final class Rekeying {
     /** The row has new keys, and is delivered later from the given lane. */
     record Moved(Lane lane) implements Result {}
 
-    /** The message must not be delivered: it is filtered, unreadable, a duplicate or a deduplication conflict. */
+    /** The message must not be delivered: it is filtered, unreadable, a duplicate or a possible one. */
     record Rejected(RowChange change) implements Result {}
 
     static boolean isDue(InboxRow row) {
@@ -67,6 +68,9 @@ public final class Rekeying {
         Result unchanged = read.reading() instanceof ReadResult.Unreadable unreadable
                 ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
                 : new Unchanged();
+        if (row.reason() == Reason.FILTERED && row.correlationKey() != null) {
+            unchanged = unlessEntered(session, row, unchanged);
+        }
         if (!write) {
             return unchanged;
         }
@@ -79,7 +83,21 @@ public final class Rekeying {
         }
         MessageStore.Deduplicated result = store.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
-        return rejection == null ? new Moved(result.fresh().get(0).lane()) : new Rejected(rejection);
+        if (rejection != null) {
+            return new Rejected(rejection);
+        }
+        Moved moved = new Moved(result.fresh().get(0).lane());
+        return hasOtherKeys(row, read.keys()) ? unlessEntered(session, row, moved) : moved;
+    }
+
+    private static Result unlessEntered(InboxSession session, InboxRow row, Result result) {
+        RowChange conflict = EnteredMessages.conflict(session, row.id());
+        return conflict == null ? result : new Rejected(conflict);
+    }
+
+    private static boolean hasOtherKeys(InboxRow row, MessageKeys keys) {
+        return !Objects.equals(row.eventKey(), keys.eventKey())
+                || !Objects.equals(row.correlationKey(), keys.correlationKey());
     }
 
     private static boolean improves(InboxRow row, KeyReader.Result read) {
@@ -87,8 +105,6 @@ public final class Rekeying {
         if (!(read.reading() instanceof ReadResult.Events) && keys.correlationKey() == null) {
             return row.eventKey() == null && keys.eventKey() != null;
         }
-        return !Objects.equals(row.eventKey(), keys.eventKey())
-                || !Objects.equals(row.correlationKey(), keys.correlationKey())
-                || !row.orderKey().equals(keys.orderKey());
+        return hasOtherKeys(row, keys) || !row.orderKey().equals(keys.orderKey());
     }
 }

@@ -46,7 +46,7 @@ public interface Measures {
 
     /**
      * Records that messages had the deduplication key of an earlier message but different content, whether they were
-     * parked or dropped.
+     * parked or dropped. Also counts those that were parked because an entered message may have replaced them.
      */
     default void conflicts(ChannelId channel, int messages) {}
 

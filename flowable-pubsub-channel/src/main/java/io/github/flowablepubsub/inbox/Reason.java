@@ -40,10 +40,13 @@ public enum Reason {
             Wording.OURS,
             "The message has no correlation value.",
             "Edit it to add the key. If the key has moved, add its new path to the channel, and retry."),
-    /** An earlier message has the same deduplication key, but another event, header field or body. */
+    /**
+     * An earlier message has the same deduplication key, but another event, header field or body.
+     * Or an operator has entered a message that may have stood in for this one.
+     */
     DUPLICATE_CONFLICT(
             Wording.OURS,
-            "An earlier message has the same deduplication key and different content.",
+            "It may repeat another message: one with the same deduplication key and different content, or one that an operator entered.",
             "Compare the two: a retry delivers this one as well."),
     /** The message was parked on arrival because of {@code policy.parking.onArrival}, as for a dead-letter topic. */
     DEAD_LETTERED(

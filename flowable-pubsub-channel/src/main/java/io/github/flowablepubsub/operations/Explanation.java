@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
@@ -69,8 +70,8 @@ record Explanation(
                 session.engine().startedBy(message),
                 session.actions().pauses().stream()
                         .anyMatch(pause -> pause.channelId().equals(message.channel())),
-                MessageEntry.entryOf(session, message),
-                isSurplus(message) ? MessageEntry.enteredInPlaceOf(session, message) : null));
+                EnteredMessages.entryOf(session, message),
+                isSurplus(message) ? EnteredMessages.enteredInPlaceOf(session, message) : null));
     }
 
     /** Returns whether a message has the outcome of one that is no longer needed. */

@@ -19,6 +19,7 @@ import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.RowChange;
@@ -26,6 +27,7 @@ import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -123,7 +125,7 @@ public final class MessageEditor {
      * Writes a row's edited content and its new keys. Requires the lock of the row's lane.
      *
      * @param refusal creates the exception for an edit that is refused
-     * @return the change that discards or parks the message because of its new deduplication key; null if it is to be
+     * @return the change that discards or parks the message because of its new keys; null if it is to be
      *     delivered
      */
     @Nullable
@@ -133,8 +135,13 @@ public final class MessageEditor {
         if (!(checked instanceof Accepted edit)) {
             throw refusal.apply(((Refused) checked).problem());
         }
-        return store.edit(session, row, edit.message(), KeyReader.keyPolicy(edit.channel()))
+        NewMessage edited = edit.message();
+        RowChange rejection = store.edit(session, row, edited, KeyReader.keyPolicy(edit.channel()))
                 .rejection();
+        boolean sameKeys = Objects.equals(row.eventKey(), edited.eventKey())
+                && Objects.equals(row.correlationKey(), edited.correlationKey())
+                && row.tenantId().equals(edited.tenantId());
+        return rejection != null || sameKeys ? rejection : EnteredMessages.conflict(session, row.id());
     }
 
     /**

@@ -6,7 +6,6 @@ import io.github.flowablepubsub.correlation.EnteredFor;
 import io.github.flowablepubsub.correlation.RivalMessages;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
-import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -18,6 +17,7 @@ import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
@@ -46,7 +46,6 @@ public final class MessageEntry {
     private static final Pattern ID = Pattern.compile("[a-z0-9-]{1,64}");
 
     private static final int MAX_TRIES = 3;
-    private static final int MAX_AUDIT_ENTRIES = 200;
     private static final long NO_ROW = 0;
 
     private final InboxTransactions transactions;
@@ -139,7 +138,7 @@ public final class MessageEntry {
         });
         editor.enter(session, channel, InboxMessage.ENTERED + id, content, why -> new RefusedException(NO_ROW, why));
         InboxMessage row = find(session, List.of(channel.id()), id).orElseThrow();
-        action.audit(session, ActionMapper.Subject.of(row, null), auditDetail(row));
+        action.audit(session, ActionMapper.Subject.of(row, null), EnteredMessages.auditDetail(row));
         return row;
     }
 
@@ -173,42 +172,6 @@ public final class MessageEntry {
     private static Optional<InboxMessage> find(InboxSession session, List<ChannelId> channels, String id) {
         return session.instances().messagesWithId(channels, InboxMessage.ENTERED + id).stream()
                 .findFirst();
-    }
-
-    private static String auditDetail(InboxMessage message) {
-        return "event " + message.eventKey() + (message.tenantId().isEmpty() ? "" : ", tenant " + message.tenantId());
-    }
-
-    /** Returns the audit entry that says who entered a message; null if none did, or the entry has expired. */
-    static @Nullable AuditEntry entryOf(InboxSession session, InboxMessage message) {
-        return !message.entered()
-                ? null
-                : entries(session, ActionMapper.AuditColumn.INBOX_ID_, message.id()).stream()
-                        .findFirst()
-                        .orElse(null);
-    }
-
-    /**
-     * Returns the audit entry of the newest message that was entered with the event and key of a real one, and not
-     * discarded; null if there is none. The audit trail outlives the entered row.
-     */
-    static @Nullable AuditEntry enteredInPlaceOf(InboxSession session, InboxMessage real) {
-        if (real.entered() || real.correlationKey() == null) {
-            return null;
-        }
-        for (AuditEntry entry : entries(session, ActionMapper.AuditColumn.CORRELATION_KEY_, real.correlationKey())) {
-            InboxMessage row = entry.row() == null ? null : session.operators().message(entry.row());
-            if (auditDetail(real).equals(entry.detail()) && (row == null || row.state() != MessageState.DISCARDED)) {
-                return entry;
-            }
-        }
-        return null;
-    }
-
-    private static List<AuditEntry> entries(InboxSession session, ActionMapper.AuditColumn column, Object value) {
-        return session.actions().auditBy(column, List.of(value), MAX_AUDIT_ENTRIES).stream()
-                .filter(entry -> entry.action().equals(OperatorAction.Kind.ENTER.name()))
-                .toList();
     }
 
     /** Rolls back the transaction, and carries the result for the operator. */

@@ -224,7 +224,7 @@
     <sql id="rowOfLane">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
-            case when r.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION', 'SUSPENDED', 'HELD_BACK',
+            case when r.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION', 'SUSPENDED', 'HELD_BACK', 'FILTERED',
                     'PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK')
                 then r.REASON_ end REASON_,
             r.ATTEMPTS_,

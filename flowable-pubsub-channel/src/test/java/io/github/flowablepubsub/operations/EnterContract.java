@@ -22,6 +22,7 @@ import org.flowable.engine.ProcessEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator enters the message that never came. */
 public interface EnterContract {
@@ -239,6 +240,75 @@ public interface EnterContract {
         InboxMessage parked = service().get(entered).orElseThrow();
         assertThat(parked.reason()).isEqualTo("SUBSCRIPTION_GONE");
         assertThat(service().discard(parked.seen(), "erika", "it came")).isInstanceOf(RepairResult.Done.class);
+    }
+
+    /** Starts an order that opens a task for each instalment, and returns its first wait. */
+    private WaitingInstance waitInLoop(String key, String options) {
+        waitFor(key, Models.event(key), "{}", "{'fixedValue': '" + key + "'}", options);
+        String steps = Models.chainOf(Models.catchEvent("wait", key), Models.userTask("booked"));
+        lab().node.deployProcess(Models.definitions(key, steps + Models.flow("wait", "wait")));
+        return service().search(lab().startOrder(key, key + "-2")).waiting().get(0);
+    }
+
+    private void redeploy(String key, String options) {
+        String channel = Models.channel(key, key + "-sub", "{}", "{'fixedValue': '" + key + "'}", options);
+        lab().node.deployEvents(Map.of(key + ".channel", channel.replace('\'', '"')));
+    }
+
+    private InboxMessage settled(String messageId) {
+        String where = "MESSAGE_ID_ = '" + messageId + "' and STATE_ in ('DONE', 'PARKED', 'DISCARDED')";
+        Lab.eventually("settled", () -> !lab().inbox.rows(where).isEmpty());
+        return service().get(lab().inbox.rows(where).get(0).id()).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sifted", "keyless", "retyped"})
+    default void aRepairedMessageThatAnEntryMayHaveReplacedIsLeftToTheOperator(String key) {
+        WaitingInstance wait = waitInLoop(key, key.equals("sifted") ? ", 'eventFilter': [{'path': '/auftragId'}]" : "");
+        String body = "{\"auftrag_id\": \"" + key + "-2\"}";
+        InboxMessage first = settled(lab().publish(key, body));
+        InboxMessage second = settled(lab().publish(key, body));
+        InboxMessage entered = delivered(enter(draft(wait, Map.of())));
+        InboxMessage third = settled(lab().publish(key, body));
+
+        redeploy(key, ", 'mapping': {'fields': {'auftragId': ['/auftragId', '/auftrag_id']}}");
+        for (InboxMessage each : List.of(first, second, third)) {
+            if (key.equals("retyped")) {
+                service()
+                        .editAndRetry(each.seen(), body.replace("_id", "Id").getBytes(UTF_8), Map.of(), "erika", "key");
+            } else {
+                service().retry(each.seen(), "erika");
+            }
+            settled(each.messageId());
+        }
+
+        assertThat(lab().tasks(wait.instance()))
+                .as("the entry, and the instalment after it")
+                .isEqualTo(2);
+        assertThat(settled(first.messageId()).error()).contains("row " + entered.id(), "may have stood in");
+        Diagnosis diagnosis = service().diagnose(first.id()).orElseThrow();
+        assertThat(diagnosis.enteredInstead()).isEqualTo(entered.id());
+        assertThat(diagnosis.nextStep()).contains("If the entered message stood in for this one", "discard this one");
+        service().discard(settled(first.messageId()).seen(), "erika", "entered");
+        delivered(service().retry(settled(second.messageId()).seen(), "erika"));
+        assertThat(lab().tasks(wait.instance())).isEqualTo(3);
+    }
+
+    @Test
+    default void aFilteredMessageThatHasItsKeyIsNotBookedAfterItsEntry() {
+        WaitingInstance wait = waitInLoop("culled", ", 'mapping': {'required': ['text']}");
+        String real = lab().publish("culled", "{\"auftragId\": \"culled-2\"}");
+        InboxMessage unreadable = settled(real);
+        redeploy("culled", ", 'eventFilter': [{'path': '/shop'}]");
+        service().retry(unreadable.seen(), "erika");
+        InboxMessage filtered = settled(real);
+        delivered(enter(draft(wait, Map.of())));
+
+        redeploy("culled", "");
+        service().retry(filtered.seen(), "erika");
+
+        assertThat(settled(real).reason()).isEqualTo("DUPLICATE_CONFLICT");
+        assertThat(lab().tasks(wait.instance())).isOne();
     }
 
     @Test

@@ -48,6 +48,7 @@ final class MessageFacts {
     private final List<Content> discardedContents = new ArrayList<>();
 
     boolean hadDoubleToken;
+    boolean replacedByEntry;
     boolean parkedByOperator;
     boolean discardedByOperator;
     boolean deadLettered;

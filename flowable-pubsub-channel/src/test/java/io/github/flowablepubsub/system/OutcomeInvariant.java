@@ -169,6 +169,8 @@ final class OutcomeInvariant {
                 message.is(MessageState.DONE) && !message.is(MessageState.DONE, Reason.UNIQUE_INSTANCE_EXISTS);
         if (deliveries.size() != (triggered ? 1 : 0)) {
             journal.report(message.violation("has " + deliveries.size() + " committed writes of its step"));
+        } else if (triggered && message.replacedByEntry && !message.conflictAccepted) {
+            journal.report(message.violation("was delivered although an entry had replaced it"));
         } else if (deliveries.stream().anyMatch(entry -> !entry.label().equals(message.content.label()))) {
             journal.report(message.violation("was delivered with other content: " + deliveries));
         } else if (deliveries.stream().anyMatch(entry -> !entry.key().equals(message.content.key()))) {
@@ -244,7 +246,8 @@ final class OutcomeInvariant {
                                 && message.predecessors().stream().anyMatch(real -> real.is(MessageState.DONE));
                     case PARKED_BY_OPERATOR -> message.parkedByOperator;
                     case UNREADABLE -> !message.content.readable();
-                    case DUPLICATE_CONFLICT -> mayConflict(message) && !message.conflictAccepted;
+                    case DUPLICATE_CONFLICT ->
+                        (mayConflict(message) || message.replacedByEntry) && !message.conflictAccepted;
                     case PROCESS_FAILED ->
                         channel.givesUp()
                                 && (journal.nodeWasStopped

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.DoubleToken;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RemovalResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +20,13 @@ final class WaitRepairs {
         String key = dice.newKey();
         Message real = script.message(key, "paid", Fault.NONE);
         script.start(Receiver.BILLING, key);
-        if (dice.percent(40)) {
+        int roll = dice.between(1, 100);
+        if (roll <= 20) {
+            Message keyless = new Message(real.name(), real.content().with(Content.Damage.TRUNCATED), Fault.NONE);
+            script.add(
+                    new EnterThenRepair(script.channel, keyless, script.message(key, "paid", Fault.NONE), dice.node()));
+            return script.steps();
+        } else if (roll <= 50) {
             script.add(new EnterBeside(script.channel, real, script.message(key, "paid", Fault.NONE), dice.node()));
             return script.steps();
         }
@@ -80,6 +87,23 @@ final class WaitRepairs {
                     .count();
             if (waits != 1) {
                 driver.journal.report(facts.violation("has an instance with " + waits + " tokens after their repair"));
+            }
+        }
+    }
+
+    /** Enters a message while the real one is parked without a key, and then gives that one its key. */
+    record EnterThenRepair(ChannelSpec channel, Message real, Message entered, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.publish(channel, real);
+            MessageFacts facts = driver.journal.facts(real);
+            driver.observer.await(Duration.ofSeconds(1), () -> facts.is(MessageState.PARKED));
+            if (facts.is(MessageState.PARKED)) {
+                driver.operator(node).enter(channel, entered, entered.name());
+                facts.replacedByEntry =
+                        facts.channel.messages.stream().anyMatch(other -> other.message.equals(entered));
+                driver.operator(node)
+                        .edit(real, real.content().corrected(real.content().key()));
             }
         }
     }

@@ -20,6 +20,6 @@ function editResult({ state }) {
     return "The message was edited, and discarded: it is now a duplicate of another message.";
   }
   return state === "PARKED"
-    ? "The message was edited, and parked: another message has its deduplication key and different content."
+    ? "The message was edited, and parked: it may repeat another message. Compare the two."
     : "The message was edited and retried.";
 }

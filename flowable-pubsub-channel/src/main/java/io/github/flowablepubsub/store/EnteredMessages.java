@@ -1,0 +1,74 @@
+package io.github.flowablepubsub.store;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the messages that operators have entered, by the audit trail. */
+@Internal
+public final class EnteredMessages {
+
+    private static final String ACTION = "ENTER";
+    private static final int MAX_AUDIT_ENTRIES = 200;
+
+    private EnteredMessages() {}
+
+    /**
+     * Returns the change that parks a repaired row if a message with its event and key was entered after it had arrived;
+     * else null. An entry is refused while such a row is unfinished, but that check misses a row that was filtered or had
+     * another key. Only an operator can tell whether both report the same event.
+     */
+    public static @Nullable RowChange conflict(InboxSession session, long row) {
+        InboxMessage real = Objects.requireNonNull(session.operators().message(row));
+        AuditEntry entry = enteredInPlaceOf(session, real);
+        if (entry == null || entry.at().isBefore(real.receivedAt())) {
+            return null;
+        }
+        return RowChange.parked(
+                Reason.DUPLICATE_CONFLICT,
+                "After this message had arrived, an operator entered one with its event and key (row " + entry.row()
+                        + "), which may have stood in for it. If so, discard this one; otherwise retry it");
+    }
+
+    /** Returns the detail of an entry's audit record, by which its event and tenant are compared later. */
+    public static String auditDetail(InboxMessage message) {
+        return "event " + message.eventKey() + (message.tenantId().isEmpty() ? "" : ", tenant " + message.tenantId());
+    }
+
+    /** Returns the audit entry that says who entered a message; null if none did, or the entry has expired. */
+    public static @Nullable AuditEntry entryOf(InboxSession session, InboxMessage message) {
+        return !message.entered()
+                ? null
+                : entries(session, ActionMapper.AuditColumn.INBOX_ID_, message.id()).stream()
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /**
+     * Returns the audit entry of the newest message that was entered with the event and key of a real one, and not
+     * discarded; null if there is none. The audit trail outlives the entered row.
+     */
+    public static @Nullable AuditEntry enteredInPlaceOf(InboxSession session, InboxMessage real) {
+        if (real.entered() || real.correlationKey() == null) {
+            return null;
+        }
+        for (AuditEntry entry : entries(session, ActionMapper.AuditColumn.CORRELATION_KEY_, real.correlationKey())) {
+            InboxMessage row = entry.row() == null ? null : session.operators().message(entry.row());
+            if (auditDetail(real).equals(entry.detail()) && (row == null || row.state() != MessageState.DISCARDED)) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    private static List<AuditEntry> entries(InboxSession session, ActionMapper.AuditColumn column, Object value) {
+        return session.actions().auditBy(column, List.of(value), MAX_AUDIT_ENTRIES).stream()
+                .filter(entry -> entry.action().equals(ACTION))
+                .toList();
+    }
+}
