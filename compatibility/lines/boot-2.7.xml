@@ -13,6 +13,7 @@
 
   <properties>
     <spring-boot.version>2.7.18</spring-boot.version>
+    <h2.version>2.3.232</h2.version>
     <plugin.artifact>flowable-pubsub-channel</plugin.artifact>
     <recipe>boot-2.7</recipe>
   </properties>

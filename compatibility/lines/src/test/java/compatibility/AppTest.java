@@ -31,7 +31,8 @@ class AppTest {
 
     /** Returns further arguments for the app. */
     Stream<String> arguments() throws Exception {
-        return Stream.of("--spring.datasource.url=jdbc:h2:mem:app;DB_CLOSE_DELAY=-1");
+        // H2 2.2 can cache a result from just before a commit, and give it to every later poll (h2database#3894).
+        return Stream.of("--spring.datasource.url=jdbc:h2:mem:app;DB_CLOSE_DELAY=-1;OPTIMIZE_REUSE_RESULTS=FALSE");
     }
 
     @BeforeAll

@@ -41,7 +41,7 @@ final class MinimumDatabase {
         if (major < 2 || (major == 2 && h2.getDatabaseMinorVersion() < 2)) {
             throw new FlowableException("The Pub/Sub channel needs H2 2.2 or later, but found "
                     + h2.getDatabaseProductVersion()
-                    + ". With Spring Boot before 3.2, set the build property h2.version to 2.2.224.");
+                    + ". With Spring Boot before 3.2, set the build property h2.version to 2.3.232.");
         }
     }
 }
