@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Guarantee "one at a time" with {@code policy.ack: afterCorrelation}: redeliveries, two nodes, and rows from the time of {@code afterStore}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("one-at-a-time")
+@Tag("once")
 class DirectOrderTest {
 
     private static final String ACK = "{\"ack\": \"afterCorrelation\"}";
@@ -178,7 +179,6 @@ class DirectOrderTest {
     /** A node with one thread, which must not wait for a key that another node has in work, also when that key is new. */
     @Test
     @Tag("extended")
-    @Tag("once")
     void aKeyInWorkElsewhereHoldsUpNoOtherKey() throws InterruptedException {
         channel("fremd", SubscriptionOptions.DEFAULT);
         lab.startOrder("immer", "langsam");

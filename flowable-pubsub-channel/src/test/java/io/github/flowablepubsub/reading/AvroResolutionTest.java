@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.lab.LogLines;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Avro messages of another revision get the names, defaults and types of the channel's schema. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("once")
 class AvroResolutionTest {
     private final ReaderLab lab = new ReaderLab();
 

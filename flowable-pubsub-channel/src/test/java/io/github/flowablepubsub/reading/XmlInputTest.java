@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** XML channels: good messages go through, hostile ones are harmless and bounded in time. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("nothing-stops-the-rest")
+@Tag("once")
 class XmlInputTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);
@@ -160,7 +161,6 @@ class XmlInputTest {
     /** Nesting, names, attributes and texts without end. */
     @Test
     @Tag("extended")
-    @Tag("once")
     void xmlThatIsTooMuchEndsSoon() {
         String attributes =
                 IntStream.range(0, 500_000).mapToObj(i -> " a" + i + "=\"\"").collect(Collectors.joining());

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Messages that only a look at the table finds: stored by another node, repaired or changed by SQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("one-at-a-time")
+@Tag("once")
 class SweepTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);
@@ -85,7 +86,6 @@ class SweepTest {
 
     @Test
     @Tag("extended")
-    @Tag("once")
     void whatSomebodyChangedByHandIsLookedAt() {
         lab.startOrder("auftrag-ausfuehrung", "ohne-zeit0");
         store("hand", "ohne-zeit", 1, 1, "'OPEN', null");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract against the official emulator, where one is installed. */
 @Tag("extended")
+@Tag("once")
 class EmulatorContractTest
         implements DeliveryContract,
                 PullContract,
