@@ -116,8 +116,10 @@ final class ConsoleBench {
                 List.of(MessageState.PARKED), Models.CHANNEL, null, null, null, null, null, null, null, null, true);
         measure("order page", () -> {
             inbox.search(instance);
-            sideBySide(() -> inbox.similarMessages("A-4711").size(), () -> inbox.count(keyless)
-                    .size());
+            sideBySide(
+                    () -> inbox.similarMessages("A-4711").size(),
+                    () -> inbox.count(keyless).size(),
+                    () -> inbox.doubleTokens(instance).size());
             inbox.diagram(instance);
             return inbox.progress(instance).isPresent() ? 1 : 0;
         });
@@ -128,6 +130,7 @@ final class ConsoleBench {
             sideBySide(
                     () -> inbox.similarMessages("A-" + ConsoleData.QUEUED_ORDER).size(),
                     () -> inbox.count(keyless).size(),
+                    () -> inbox.doubleTokens(computed).size(),
                     () -> inbox.groups().groups().size(),
                     () -> inbox.diagnose(queued).isPresent() ? 1 : 0);
             return inbox.progress(computed).isPresent() ? 1 : 0;
