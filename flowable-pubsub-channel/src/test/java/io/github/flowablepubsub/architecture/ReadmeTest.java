@@ -184,7 +184,7 @@ class ReadmeTest {
                                 "(?<!<!-- java: (?:webflux|sso) -->\n)```java\n(.*?)\n```", Pattern.DOTALL)
                         .matcher(Files.readString(page));
                 while (java.find()) {
-                    String[] parts = squeezed(java.group(1)).split(" ?… ?");
+                    String[] parts = squeezed(java.group(1)).split(" ?// ?… ?");
                     assertThat(parts).as("%s shows %s", page, java.group(1)).allMatch(part -> tests.indexOf(part) >= 0);
                 }
                 Matcher module = Pattern.compile(
@@ -210,7 +210,7 @@ class ReadmeTest {
     void aPlainEngineUsesTheServerForTests() throws IOException {
         assertThat(source())
                 .containsSubsequence(squeezed(snippet("docs/testing.md", "java: plain engine"))
-                        .split("…", -1));
+                        .split("// ?…", -1));
         ProcessEngineConfigurationImpl engineConfiguration = new StandaloneProcessEngineConfiguration();
         engineConfiguration.setDatabaseSchemaUpdate("true");
         TestDatabase.H2.create().configure(engineConfiguration);
