@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [readme, flowable-8, flowable-7, compatibility, lines, lint, bundle]
+        stage: [readme, flowable-8, flowable-7, compatibility, lines, lint, bundle, repeats]
         java: [17, 25]
         exclude:
           - { stage: lines, java: 25 } # the oldest Spring Boot lines predate it
@@ -34,7 +34,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - uses: mamba-org/setup-micromamba@v2 # MySQL is installed with it
-        if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'lines'
+        if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'lines' || matrix.stage == 'repeats'
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends prometheus
         if: startsWith(matrix.stage, 'flowable-')
       - run: .ci/run ${{ matrix.stage }}

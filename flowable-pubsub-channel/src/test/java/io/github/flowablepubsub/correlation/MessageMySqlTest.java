@@ -8,6 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("once")
 @ExtendWith(OnMySql.class)
 @Tag("extended")
+@Tag("further-database")
 class MessageMySqlTest extends MessageContract {
 
     MessageMySqlTest() {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("once")
 @Tag("extended")
+@Tag("further-database")
 @ExtendWith(OnMySql.class)
 class InstanceLockMySqlTest extends InstanceLockContract {
 

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("once") // on one Flowable line, see .ci/run
 @Tag("extended")
+@Tag("further-database")
 class StatisticsPostgres14Test extends StatisticsContract {
 
     StatisticsPostgres14Test() {
