@@ -82,6 +82,7 @@ final class HeldMessages {
         private final Object key;
         private final Deque<OutstandingMessage> messages = new ArrayDeque<>();
         private final AtomicBoolean retryPending = new AtomicBoolean();
+        private final AtomicBoolean pollPending = new AtomicBoolean();
 
         /** Runs a task on the calling thread, or leaves it to the thread that is running an earlier one. */
         private final Executor oneAtATime = MoreExecutors.newSequentialExecutor(MoreExecutors.directExecutor());
@@ -97,10 +98,12 @@ final class HeldMessages {
 
         @Override
         public void retryAfter(Duration delay) {
-            if (retryPending.compareAndSet(false, true)) {
+            // A poll may be seconds away, so it does not replace an immediate retry.
+            AtomicBoolean pending = delay.isZero() ? retryPending : pollPending;
+            if (pending.compareAndSet(false, true)) {
                 CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, retries)
                         .execute(() -> {
-                            retryPending.set(false);
+                            pending.set(false);
                             deliver();
                         });
             }
