@@ -130,7 +130,7 @@ public class Correlator {
             if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
                 beforeDelivery.run();
                 ReadResult withBody = pending.parsed().resultWithBody();
-                locks.beginSearch(message);
+                locks.beginSearch(channel.id(), message);
                 found = underLocks(
                         locks, () -> find(channel, withBody, pending.waitingSince(), locks), Found::receivers);
             }
@@ -152,7 +152,7 @@ public class Correlator {
      */
     private Supplier<Found> searchAndLock(PendingMessage pending, InstanceLocks locks) {
         try {
-            locks.beginSearch(pending.parsed().incoming());
+            locks.beginSearch(pending.parsed().channel().id(), pending.parsed().incoming());
             Found found = underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
             return () -> found;
         } catch (InstanceBusyException e) {
@@ -426,7 +426,7 @@ public class Correlator {
     public RowChange deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
         ParsedMessage parsed = reader.parseOnce(channel, message);
         Route route = routeByHand(channel, parsed::resultWithBody);
-        locks.beginSearch(message);
+        locks.beginSearch(channel.id(), message);
         EventSubscription to =
                 underLocks(locks, () -> ReceiverSelection.byHand(route.find(), receiver, receivers::details), List::of);
         if (receivers.isSuspended(to)) {

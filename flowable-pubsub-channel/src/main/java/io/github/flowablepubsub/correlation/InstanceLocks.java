@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -45,8 +47,11 @@ public final class InstanceLocks implements AutoCloseable {
 
     private boolean lockedOnOtherNode;
     private boolean firstInLine;
-    private volatile boolean requested;
     private String messageId = "";
+
+    // Other threads read these two.
+    private volatile @Nullable ChannelId channel;
+    private volatile int largestRequest;
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
         this.turns = turns;
@@ -62,7 +67,7 @@ public final class InstanceLocks implements AutoCloseable {
 
     /** Returns whether the delivery has asked for a lock. Any thread may call this. */
     public boolean wereRequested() {
-        return requested;
+        return largestRequest > 0;
     }
 
     Audience audience() {
@@ -70,7 +75,8 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     /** Marks the start of the search for receivers. A lock may discard the entities that were loaded since. */
-    void beginSearch(Incoming message) {
+    void beginSearch(ChannelId channel, Incoming message) {
+        this.channel = channel;
         messageId = String.valueOf(message.messageId());
         Set<CachedEntity> cached = new HashSet<>();
         cachedEntities().forEach(ofClass -> cached.addAll(ofClass.values()));
@@ -101,7 +107,6 @@ public final class InstanceLocks implements AutoCloseable {
      * @throws InstanceBusyException if another delivery runs in one of them
      */
     boolean cover(List<EventSubscription> chosen) {
-
         SortedSet<String> roots = new TreeSet<>();
         for (EventSubscription receiver : chosen) {
             String instance = Receivers.instance(receiver);
@@ -119,7 +124,9 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     private void lock(List<String> instances) {
-        requested = true;
+        if (instances.size() > largestRequest) {
+            largestRequest = instances.size();
+        }
         List<String> slow = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (String instance : instances) {
@@ -138,19 +145,30 @@ public final class InstanceLocks implements AutoCloseable {
         } else if (instances.size() == 1) {
             return patient ? Patience.SHORT : Patience.NONE;
         }
-        // Without waiting, a message for several instances might never find all of them free. But if each such message
-        // waited, those that share a busy instance would take all workers.
-        if (!firstInLine && !patient) {
-            return Patience.NONE;
-        }
+        // Without waiting, a message for several instances might never find all of them free. And later messages
+        // would overtake it in those that are.
         return turns.hasWaitedInVain(messageId) ? Patience.LONG : Patience.SHORT;
     }
 
-    private void lock(List<String> instances, Patience patience) {
+    /**
+     * Returns whether to step aside for a delivery that is ahead in one of the instances. Messages that share a busy instance
+     * would take all workers of their channel if each waited behind the last. So only the first in line does, or one
+     * for more instances, such as a broadcast.
+     */
+    private boolean stepsAsideFor(InstanceLocks ahead) {
+        return !patient
+                && !firstInLine
+                && Objects.equals(ahead.channel, channel)
+                && ahead.largestRequest >= largestRequest;
+    }
+
+    private void lock(List<String> instances, Patience atMost) {
         locked.addAll(instances);
+        Set<InstanceLocks> ahead = turns.join(this, instances);
+        Patience patience = ahead.stream().anyMatch(this::stepsAsideFor) ? Patience.NONE : atMost;
         long end = System.nanoTime() + patience.duration().toNanos();
         try {
-            turns.take(this, instances, patience.duration());
+            turns.awaitTurn(this, instances, patience.duration());
             for (String instance : instances) {
                 lockInDatabase(instance, end - System.nanoTime() > 0 ? patience : Patience.NONE);
             }

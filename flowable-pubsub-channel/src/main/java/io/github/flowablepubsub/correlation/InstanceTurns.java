@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.Internal;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,12 +25,12 @@ public final class InstanceTurns {
     /** How long a wait that has timed out is remembered. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
-    /** Is notified when no delivery of this node is left in an instance. */
+    /** Is notified when a turn in an instance has ended. The next one may have begun already. */
     public interface Listener {
         /**
          * Takes the id of the instance. Must not block.
          *
-         * @param onOtherNode whether the last delivery has found it locked by another node
+         * @param onOtherNode whether the delivery has found it locked by another node
          */
         void left(String instance, boolean onOtherNode);
     }
@@ -63,21 +65,36 @@ public final class InstanceTurns {
     }
 
     /**
-     * Queues a delivery for all these instances at once, and waits until it is its turn in each. Whatever the result,
-     * it must {@link #leave} them.
+     * Queues a delivery for all these instances at once, and returns the deliveries that are ahead of it. Whatever follows,
+     * it must {@link #leave} the instances.
+     */
+    synchronized Set<InstanceLocks> join(InstanceLocks delivery, List<String> instances) {
+        Set<InstanceLocks> ahead = new HashSet<>();
+        for (String instance : instances) {
+            ahead.addAll(queues.get(instance));
+            queues.put(instance, delivery);
+        }
+        return ahead;
+    }
+
+    /**
+     * Waits until it is a delivery's turn in each of these instances, which it has joined.
      *
      * @throws InstanceBusyException if its turn has not come in time, or another wait has found the instance slow
      */
-    synchronized void take(InstanceLocks delivery, List<String> instances, Duration patience) {
+    synchronized void awaitTurn(InstanceLocks delivery, List<String> instances, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
-        instances.forEach(instance -> queues.put(instance, delivery));
         for (String instance : instances) {
-            while (!queues.get(instance).iterator().next().equals(delivery)) {
+            while (!hasTurn(delivery, instance)) {
                 if (isSlow(instance) || !awaitChange(end)) {
                     throw new InstanceBusyException(instance, false);
                 }
             }
         }
+    }
+
+    private boolean hasTurn(InstanceLocks delivery, String instance) {
+        return delivery.equals(Iterables.getFirst(queues.get(instance), null));
     }
 
     /** Returns false if the time is up, or the thread is interrupted. */
@@ -93,17 +110,17 @@ public final class InstanceTurns {
     }
 
     void leave(InstanceLocks delivery, Collection<String> instances, boolean onOtherNode) {
-        List<String> free = new ArrayList<>();
+        List<String> ended = new ArrayList<>();
         synchronized (this) {
             for (String instance : instances) {
-                queues.remove(instance, delivery);
-                if (!isTaken(instance)) {
-                    free.add(instance);
+                if (hasTurn(delivery, instance)) {
+                    ended.add(instance);
                 }
+                queues.remove(instance, delivery);
             }
             notifyAll();
         }
-        listeners.forEach(listener -> free.forEach(instance -> listener.left(instance, onOtherNode)));
+        listeners.forEach(listener -> ended.forEach(instance -> listener.left(instance, onOtherNode)));
     }
 
     /** Records that a message has waited for an instance in vain. */

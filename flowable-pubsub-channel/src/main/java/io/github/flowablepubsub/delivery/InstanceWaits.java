@@ -72,18 +72,25 @@ public final class InstanceWaits<T> {
             queues.row(before)
                     .computeIfPresent(channel, (any, queue) -> queue.remove(waiter) && queue.isEmpty() ? null : queue);
             polled.remove(before);
-            retryFirst(before, false);
+            retryFirstIfFree(before, false);
         }
         if (busy != null) {
             queues.row(busy.instance())
                     .computeIfAbsent(channel, any -> new LinkedHashSet<>())
                     .add(waiter);
-            retryFirst(busy.instance(), busy.onOtherNode()); // the other delivery may have ended already
+            retryFirstIfFree(busy.instance(), busy.onOtherNode()); // the other delivery may have ended already
         }
     }
 
+    private void retryFirstIfFree(String instance, boolean onOtherNode) {
+        if (!turns.isTaken(instance)) {
+            retryFirst(instance, onOtherNode);
+        }
+    }
+
+    /** Runs after each turn, because deliveries that wait on their threads may never leave the instance free. */
     private synchronized void retryFirst(String instance, boolean onOtherNode) {
-        if (queues.containsRow(instance) && !turns.isTaken(instance)) {
+        if (queues.containsRow(instance)) {
             Duration delay = onOtherNode ? nextPoll(instance) : Duration.ZERO;
             queues.row(instance)
                     .values()

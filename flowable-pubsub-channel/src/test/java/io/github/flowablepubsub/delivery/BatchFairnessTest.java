@@ -169,6 +169,7 @@ class BatchFairnessTest {
 
     @Test
     void childrenWhoseMessagesHaveASecondReceiverLeaveTheWorkersToOtherOrders() {
+        lab.startOrder("audit", "shared-0");
         startHangingBatch("shared", 20);
         List<String> children = startOrders("audit", keys("shared", 20));
         startOrders("order", List.of("unrelated"));
@@ -184,6 +185,44 @@ class BatchFairnessTest {
             return steps.contains("unrelated");
         });
         assertThat(steps.indexOf("unrelated")).as("children that went first").isEqualTo(1);
+    }
+
+    /** The monitor takes every message, and goes from one delivery to the next without being free. */
+    @Test
+    void aMessageThatHasSteppedAsideGetsItsTurnInAnInstanceThatIsNeverFree() {
+        lab.node.deployProcess(Models.definitions(
+                "monitor",
+                """
+                <startEvent id="start"/>
+                <receiveTask id="any"><extensionElements><flowable:eventType>a</flowable:eventType></extensionElements></receiveTask>
+                <manualTask id="again"/>
+                """
+                        + Bpmn.path("start", "any", "again", "any")));
+        startOrders("order", keys("watched", 4));
+        String monitor = lab.startOrder("monitor", "all");
+        try {
+            publish("orders", List.of("watched-1"), "hang");
+            Lab.eventually("the hanging step", hanging::hasQueuedThreads);
+            List<String> old = publish("orders", List.of("watched-2"), "old");
+            Lab.eventually(
+                    "it to step aside",
+                    () -> attempts.steppedAside.containsAll(old) && Attempts.threadsIn("InboxDelivery.deliver") == 1);
+            publish("capped", List.of("watched-3"), "hang");
+            Lab.eventually("the next to wait", () -> Attempts.threadsIn("InstanceTurns.awaitChange") == 1);
+
+            hanging.release();
+
+            Lab.eventually(
+                    "the old one to queue behind the next",
+                    () -> steps.size() == 2 && Attempts.threadsIn("InstanceTurns.awaitChange") == 1);
+            publish("capped", List.of("watched-4"), "later");
+            hanging.release();
+            awaitAllDelivered();
+            assertThat(steps).containsExactly("hang", "hang", "old", "later");
+        } finally {
+            finishAll();
+            lab.node.engine.getRuntimeService().deleteProcessInstance(monitor, "test");
+        }
     }
 
     @Test

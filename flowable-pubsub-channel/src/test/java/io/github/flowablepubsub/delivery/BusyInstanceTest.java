@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What happens to other messages while a step hangs in their instance. A step hangs if its message's text starts with
@@ -177,23 +179,16 @@ class BusyInstanceTest {
         return lab.publish(channel, Bpmn.body("all", audience, text));
     }
 
-    /** Publishes a broadcast to a busy instance, and returns its id once it waits on its thread. It has stepped aside once. */
+    /** Publishes a broadcast to a busy instance, and returns its id once it waits on its thread. */
     private String waitingBroadcast(String channel, String text) {
         long others = waitingThreads();
         String message = broadcast(channel, text);
-        Lab.eventually("its first try", () -> attempts.steppedAside.contains(message) || waitingThreads() > others);
-        tryBroadcastAgain(channel);
         Lab.eventually("it to wait", () -> waitingThreads() > others);
         return message;
     }
 
-    /** Has the lane of the broadcasts visited, by a later message of their key that nobody receives. */
-    private void tryBroadcastAgain(String channel) {
-        publish(channel, audience, "unheard");
-    }
-
     private void awaitTimeout(String broadcast) {
-        Lab.eventually("the wait to time out", () -> attempts.steppedAside.count(broadcast) > 1);
+        Lab.eventually("the wait to time out", () -> attempts.steppedAside.contains(broadcast));
     }
 
     /** Returns the latch that ends the step. */
@@ -287,11 +282,9 @@ class BusyInstanceTest {
 
         startListeners("new");
         String second = broadcast("moreNews", "more news");
-        Lab.eventually("its first try", () -> attempts.steppedAside.contains(second));
-        tryBroadcastAgain("moreNews");
-        Lab.eventually("the second to step aside again", () -> {
+        Lab.eventually("the second to step aside", () -> {
             assertThat(waitingThreads()).isZero();
-            return attempts.steppedAside.count(second) > 1;
+            return attempts.steppedAside.contains(second);
         });
         awaitDone(publish("one", "good", "quick"));
         step.countDown();
@@ -333,9 +326,30 @@ class BusyInstanceTest {
 
         awaitDone(first);
         awaitDone(second);
-        assertThat(attempts.steppedAside.count(second))
-                .as("times that the second stepped aside")
+        assertThat(attempts.tries(second))
+                .as("tries of the one that is first in line")
                 .isEqualTo(1);
+    }
+
+    /** Otherwise a step in one order would decide whether another is cancelled or billed. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLaterMessageDoesNotOvertakeABroadcastAtAFreeListener(int receiversOfTheHangingMessage) {
+        for (int i = 0; i < receiversOfTheHangingMessage; i++) {
+            startListeners(audience + "-busy");
+        }
+        startListeners(audience + "-free");
+        CountDownLatch step = hang("news", audience + "-busy");
+        String cancel = broadcast("news", "cancel");
+        Lab.eventually("the broadcast's try", () -> waitingThreads() > 0 || attempts.tries(cancel) > 0);
+        String bill = publish("one", audience + "-free", "bill");
+        Lab.eventually("the later try", () -> attempts.tries(bill) > 0);
+
+        step.countDown();
+
+        awaitDone(cancel);
+        awaitDone(bill);
+        assertThat(steps).endsWith("cancel", "bill");
     }
 
     @Test
@@ -411,11 +425,7 @@ class BusyInstanceTest {
             publish("one", "t1", "PT4S");
             Lab.eventually("the slow step", () -> steps.contains("PT4S"));
 
-            String message = broadcast("news", "PT1.5S");
-            Lab.eventually("its first try", () -> attempts.tries(message) > 0);
-            tryBroadcastAgain("news");
-
-            awaitDone(message);
+            awaitDone(broadcast("news", "PT1.5S"));
         } finally {
             lab.close();
             lab = withoutTimeout;

@@ -47,6 +47,7 @@ final class OrderStream {
                 "<receiveTask id=\"news\">" + Models.eventOf(NEWS).replace("${auftragId}", NEWS) + "</receiveTask>";
         String step = Models.service("step", StepGate.BEAN);
         node.deployProcess(Models.chain("order", bill, step));
+        node.deployProcess(Models.chain("audit", bill));
         node.deployProcess(Models.definitions(
                 "listeningOrder",
                 "<startEvent id=\"start\"/>" + bill + step + news + Models.flow("start", "bill")
@@ -91,7 +92,7 @@ final class OrderStream {
         round.deliverUntilDone(List.of(NEWS));
     }
 
-    /** The orders outnumber the workers. */
+    /** The orders outnumber the workers. A second process takes the messages of some children too. */
     private void playBatch() {
         Round round = new Round("order", dice.between(35, 40));
         List<String> children = IntStream.range(0, dice.between(15, 20))
@@ -104,6 +105,7 @@ final class OrderStream {
                 .processDefinitionKey("batch")
                 .variable("children", new ArrayList<>(children))
                 .start();
+        children.stream().filter(child -> dice.percent(50)).forEach(child -> start("audit", child));
         children.forEach(child -> round.publish(BILL, child, "batch"));
         round.deliverUntilDone(children);
     }
@@ -136,10 +138,7 @@ final class OrderStream {
                     .count();
             for (long i = queued; i < queueLength; i++) {
                 String order = "order" + ++orders;
-                cluster.node(dice.node())
-                        .engine
-                        .getRuntimeService()
-                        .startProcessInstanceByKey(process, Map.of("auftragId", order));
+                start(process, order);
                 publish(BILL, order, order);
             }
 
@@ -170,6 +169,13 @@ final class OrderStream {
             cluster.gate.open();
             await("the rest to be delivered", () -> count("STATE_ <> 'DONE'") == 0);
         }
+    }
+
+    private void start(String process, String key) {
+        cluster.node(dice.node())
+                .engine
+                .getRuntimeService()
+                .startProcessInstanceByKey(process, Map.of("auftragId", key));
     }
 
     private long count(String rows) {
