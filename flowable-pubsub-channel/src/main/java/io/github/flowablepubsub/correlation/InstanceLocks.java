@@ -49,8 +49,10 @@ public final class InstanceLocks implements AutoCloseable {
     private boolean firstInLine;
     private String messageId = "";
 
-    // Other threads read these two.
+    /** The channel of the message. Deliveries that queue behind this one read it. */
     private volatile @Nullable ChannelId channel;
+
+    /** The most instances that the delivery has asked for at once. Other threads read it. */
     private volatile int largestRequest;
 
     InstanceLocks(InstanceTurns turns, Receivers receivers, boolean patient) {
@@ -152,7 +154,7 @@ public final class InstanceLocks implements AutoCloseable {
 
     /**
      * Returns whether to step aside for a delivery that is ahead in one of the instances. Messages that share a busy instance
-     * would take all workers of their channel if each waited behind the last. So only the first in line does, or one
+     * would take all workers of their channel if each waited behind the last. So only the first in line waits, or a message
      * for more instances, such as a broadcast.
      */
     private boolean stepsAsideFor(InstanceLocks ahead) {

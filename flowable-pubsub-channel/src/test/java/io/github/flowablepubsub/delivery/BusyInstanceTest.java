@@ -331,7 +331,7 @@ class BusyInstanceTest {
                 .isEqualTo(1);
     }
 
-    /** Otherwise a step in one order would decide whether another is cancelled or billed. */
+    /** A slow step in one order must not decide whether another is cancelled or billed. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aLaterMessageDoesNotOvertakeABroadcastAtAFreeListener(int receiversOfTheHangingMessage) {
