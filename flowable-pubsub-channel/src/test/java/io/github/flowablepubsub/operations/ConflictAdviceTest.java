@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -34,6 +35,9 @@ class ConflictAdviceTest {
 
     private static final ChannelId PAYMENTS = new ChannelId("paid", "");
     private static final ChannelId RELEASES = new ChannelId("released", "");
+    private static final String KEEP_ONE_COPY = "check that the right copy can still be delivered."
+            + " Only then discard any other undelivered copy."
+            + " After that, retry the right copy, unless a copy was delivered meanwhile.";
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
     private final JavaDelegate book = execution -> bookings.add(execution.getVariable("orderId", String.class));
@@ -117,6 +121,50 @@ class ConflictAdviceTest {
     }
 
     @Test
+    void aCorrectedEarlyPaymentIsBookedOnce_ifItsOrderStartsBetweenTheTwoAdvisedSteps() {
+        long wrong = publish(PAYMENTS, order, "first", "WAITING");
+        long corrected = publish(PAYMENTS, order, "second", "PARKED");
+        String advice = advice(corrected);
+        assertThat(advice).contains("discard any other", "retry the right copy");
+
+        if (advice.indexOf("discard any other") < advice.indexOf("retry the right copy")) {
+            leave(wrong, MessageState.DISCARDED);
+            start("billing", order);
+            inbox.retry(message(corrected).seen(), "erika");
+        } else {
+            // The wrong copy is older, so it is delivered before the operator can discard it.
+            inbox.retry(message(corrected).seen(), "erika");
+            start("billing", order);
+        }
+        lab.inbox.messageInState(message(corrected).messageId(), "DONE");
+
+        assertThat(bookings).containsExactly(order);
+    }
+
+    @Test
+    void theRealPaymentIsBookedOnce_ifAnEnteredCopyWithAnotherReferenceIsParked() {
+        String instance = start("billing", order);
+        inbox.pause(PAYMENTS, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+        byte[] guessed = body(order, "entered").replace("R-", "guessed-").getBytes(UTF_8);
+        inbox.enter(PAYMENTS, "phoned", guessed, Map.of(), "erika", "by phone");
+        lab.node.engine.getRuntimeService().deleteProcessInstance(instance, "to be started again");
+        inbox.resume(PAYMENTS, "erika", "done");
+        long entry = lab.inbox
+                .messageInState(InboxMessage.ENTERED + "phoned", "WAITING")
+                .id();
+        leave(entry, MessageState.PARKED);
+        long real = publish(PAYMENTS, order, "real", "WAITING");
+
+        assertThat(inbox.diagnose(real).orElseThrow().nextStep())
+                .contains("both can still be delivered, keep the right copy, and first discard the other copy");
+        leave(entry, MessageState.DISCARDED);
+        start("billing", order);
+        lab.inbox.messageInState(message(real).messageId(), "DONE");
+
+        assertThat(bookings).containsExactly(order);
+    }
+
+    @Test
     void theRealPaymentIsBookedOnce_ifTheManuallyEnteredCopyWasNotDelivered() {
         String instance = start("billing", order);
         inbox.pause(PAYMENTS, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
@@ -152,8 +200,11 @@ class ConflictAdviceTest {
 
         assertThat(advice(real))
                 .startsWith("If the messages report separate events, discard neither")
-                .contains("only if no listener still needs it. If a listener needs it, retry the right copy")
+                .contains("only if no listener still needs it. If a listener needs it, " + KEEP_ONE_COPY)
                 .contains("reaches only one listener");
+        assertThat(List.of(advice(real), Reason.advice(message(real).reason())))
+                .as("the advice in the console, and in the log and the Admin UI")
+                .allMatch(text -> text.contains("all waiting listeners, even one that has already received a copy"));
         retry(real);
 
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
@@ -167,18 +218,16 @@ class ConflictAdviceTest {
         assertThat(advice(conflict))
                 .startsWith("If the messages report separate events")
                 .contains("If they report the same event and a copy was delivered to the right instance")
-                .contains(
-                        "discard this one.",
-                        "an instance still needs it, retry the right copy, and discard any other copy.");
+                .contains("discard this one.", "an instance still needs it, now or later, " + KEEP_ONE_COPY);
         List<InboxMessage> copies = List.of(message(right), message(other));
         if (copies.stream()
                 .anyMatch(copy -> copy.state() == MessageState.DONE && order.equals(copy.correlationKey()))) {
             leave(conflict, MessageState.DISCARDED);
         } else {
-            retry(right);
             if (!message(other).state().successors().isEmpty()) {
                 leave(other, MessageState.DISCARDED);
             }
+            retry(right);
         }
         assertThat(Stream.of(right, other).map(row -> message(row).state()))
                 .as("no copy can be booked later")
