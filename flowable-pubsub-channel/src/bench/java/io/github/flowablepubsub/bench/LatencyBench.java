@@ -41,8 +41,9 @@ final class LatencyBench {
                 published.add(System.nanoTime());
                 pubsub.publish(topic, Models.completion(orders.get(i)), Map.of());
             }
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
             for (int i = 0; i < messages; i++) {
+                // Each message has its own deadline, because a slow machine falls minutes behind the warm-up's rate.
+                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
                 Long at = moved.get(orders.get(i));
                 while (at == null) {
                     if (System.nanoTime() > deadline) {
