@@ -77,6 +77,8 @@
     <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
     <!-- Set by the coverage profile. -->
     <tests.agent/>
+    <!-- A JVM option for huge memory pages. .ci/run sets it where the kernel offers them. -->
+    <tests.huge-pages/>
     <!-- Test code runs briefly: without the second compiler and a parallel collector it takes a third less processor time.
          The sizes save garbage collections. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -Xmn512m -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</tests.jvm>
@@ -250,7 +252,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{tests.agent} -Xmx1g ${tests.jvm} "-Djava.io.tmpdir=${tests.tmpdir}" -Duser.timezone=Pacific/Auckland</argLine>
+            <argLine>@{tests.agent} -Xmx1g ${tests.jvm} ${tests.huge-pages} "-Djava.io.tmpdir=${tests.tmpdir}" -Duser.timezone=Pacific/Auckland</argLine>
             <systemPropertyVariables>
               <extra-servers.skip>${extra-servers.skip}</extra-servers.skip>
             </systemPropertyVariables>
