@@ -37,7 +37,7 @@ class ConflictAdviceTest {
     private static final ChannelId RELEASES = new ChannelId("released", "");
     private static final String KEEP_ONE_COPY = "check that the right copy can still be delivered."
             + " Only then discard any other undelivered copy."
-            + " After that, retry the right copy, unless a copy was delivered meanwhile.";
+            + " After that, retry the right copy";
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
     private final JavaDelegate book = execution -> bookings.add(execution.getVariable("orderId", String.class));
@@ -156,8 +156,13 @@ class ConflictAdviceTest {
         long real = publish(PAYMENTS, order, "real", "WAITING");
 
         assertThat(inbox.diagnose(real).orElseThrow().nextStep())
-                .contains("both can still be delivered, keep the right copy, and first discard the other copy");
+                .contains("neither was delivered, keep this one: first discard the entered message, and then edit");
         leave(entry, MessageState.DISCARDED);
+        byte[] corrected = body(order, "corrected").getBytes(UTF_8);
+        Lab.eventually(
+                "the edit is accepted",
+                () -> inbox.editAndRetry(message(real).seen(), corrected, Map.of(), "erika", "wrong note")
+                        instanceof RepairResult.Done);
         start("billing", order);
         lab.inbox.messageInState(message(real).messageId(), "DONE");
 
@@ -218,7 +223,10 @@ class ConflictAdviceTest {
         assertThat(advice(conflict))
                 .startsWith("If the messages report separate events")
                 .contains("If they report the same event and a copy was delivered to the right instance")
-                .contains("discard this one.", "an instance still needs it, now or later, " + KEEP_ONE_COPY);
+                .contains(
+                        "discard this one.",
+                        "an instance still needs it, now or later, " + KEEP_ONE_COPY,
+                        "unless a copy has meanwhile reached the right instance");
         List<InboxMessage> copies = List.of(message(right), message(other));
         if (copies.stream()
                 .anyMatch(copy -> copy.state() == MessageState.DONE && order.equals(copy.correlationKey()))) {
