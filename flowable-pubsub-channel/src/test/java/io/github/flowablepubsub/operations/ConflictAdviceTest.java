@@ -156,7 +156,10 @@ class ConflictAdviceTest {
         long real = publish(PAYMENTS, order, "real", "WAITING");
 
         assertThat(inbox.diagnose(real).orElseThrow().nextStep())
-                .contains("neither was delivered, keep this one: first discard the entered message, and then edit");
+                .contains(
+                        "neither was delivered, keep this one: first discard the entered message",
+                        "edit this one if it is wrong",
+                        "Its time to live ends");
         leave(entry, MessageState.DISCARDED);
         byte[] corrected = body(order, "corrected").getBytes(UTF_8);
         Lab.eventually(
