@@ -157,7 +157,7 @@ class ConflictAdviceTest {
 
         assertThat(inbox.diagnose(real).orElseThrow().nextStep())
                 .contains(
-                        "neither was delivered, keep this one: first discard the entered message",
+                        "neither was delivered, first discard the entered message",
                         "edit this one if it is wrong",
                         "Its time to live ends");
         leave(entry, MessageState.DISCARDED);
@@ -228,7 +228,7 @@ class ConflictAdviceTest {
                 .contains("If they report the same event and a copy was delivered to the right instance")
                 .contains(
                         "discard this one.",
-                        "an instance still needs it, now or later, " + KEEP_ONE_COPY,
+                        "an instance still needs it, now or later, or should be started by it, " + KEEP_ONE_COPY,
                         "unless a copy has meanwhile reached the right instance");
         List<InboxMessage> copies = List.of(message(right), message(other));
         if (copies.stream()
