@@ -36,6 +36,7 @@ import org.flowable.engine.migration.ActivityMigrationMapping;
 import org.flowable.engine.repository.ProcessDefinition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -474,6 +475,7 @@ abstract class TimelineContract {
                         "RETRY_JOB erika fixed: Bill it was dead-lettered");
     }
 
+    @Tag("extended")
     @Test
     void failedJobsOfProcessesThatUseAChannelAreGroupedByExceptionType_andRetriedTogether() {
         String charge =

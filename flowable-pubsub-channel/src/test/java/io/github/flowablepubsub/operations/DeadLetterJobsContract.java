@@ -23,6 +23,7 @@ import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -250,6 +251,7 @@ abstract class DeadLetterJobsContract {
         assertThat(jobs().awaitDeadLetter(row.id()).getId()).isNotEqualTo(job);
     }
 
+    @Tag("extended")
     @Test
     void twoNodesCreateExactlyOneJobForEachRowParkedBySql() {
         InboxTable.Row row = parked("no-job", "template");

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -51,6 +52,7 @@ class PublisherIncidentTest {
      * Follows the steps for a renamed correlation field in {@code docs/contributing/details.md}, using the page's
      * snippets.
      */
+    @Tag("extended")
     @Test
     void messagesParkedDueToARenamedKeyFieldAreDeliveredAfterAMappingFixAndABulkRetry() throws IOException {
         String manual = Files.readString(Path.of("../docs/contributing/details.md"));

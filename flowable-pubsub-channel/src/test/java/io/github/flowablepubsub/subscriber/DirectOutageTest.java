@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("safe-before-ack")
 @Tag("spring-boot")
+@Tag("extended")
 class DirectOutageTest {
 
     private static final String SUB = "completed-sub";

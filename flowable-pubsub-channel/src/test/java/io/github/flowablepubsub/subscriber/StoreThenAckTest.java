@@ -145,6 +145,7 @@ class StoreThenAckTest {
         Lab.eventually("all correlated, also the raw one", () -> tasks() == 50);
     }
 
+    @Tag("extended")
     @Test
     void aBurstIsStoredInBatches_butASingleMessageDoesNotWaitForAFullBatch() {
         start();

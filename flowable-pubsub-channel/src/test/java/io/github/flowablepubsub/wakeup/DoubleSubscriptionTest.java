@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("rejection-is-an-outcome")
+@Tag("extended")
 class DoubleSubscriptionTest {
 
     private static final String POLICY =

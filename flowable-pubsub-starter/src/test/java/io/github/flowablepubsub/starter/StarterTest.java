@@ -167,6 +167,7 @@ class StarterTest {
     }
 
     /** The engine comes from XML or the app's own code, and the service loader adds the plugin. */
+    @Tag("extended")
     @Test
     void aSpringProcessEngineStartsEvenIfItIsBuiltWithoutSpringBoot() {
         DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");

@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -30,6 +31,7 @@ import org.springframework.web.servlet.config.annotation.EnableWebMvc;
  * Tests paths with a trailing slash, which Flowable's Admin UI sends. A stub replaces Flowable's REST servlet, which is
  * not available for Flowable 8.0. The sample app's tests use the real servlet.
  */
+@Tag("extended")
 class TrailingSlashTest {
 
     @SpringBootConfiguration

@@ -11,11 +11,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LargeMessagesOverHttpTest {
 
+    @Tag("extended")
     @Test
     void aGetRequestReturnsThreeMessagesOf9MbWithoutExhaustingA128MbHeap(@TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");
