@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         # The stages of `.ci/run`, then those of `.ci/run matrix`.
-        stage: [readme, compatibility, lint, flowable-8, cases, flowable-7, admin-ui, databases, lines, libraries, bundle]
+        stage: [readme, compatibility, lint, flowable-8, cases, flowable-7, admin-ui, databases, load, lines, libraries, bundle]
         java: [17, 25]
         exclude:
           - { stage: lines, java: 25 } # the oldest Spring Boot lines predate it

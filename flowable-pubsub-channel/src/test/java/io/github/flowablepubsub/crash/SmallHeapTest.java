@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@link OutOfMemoryError}.
  */
 @Tag("extended")
+@Tag("load")
 class SmallHeapTest {
     private static final int BODIES = 60;
     private static final ByteString LINE_ITEMS = ByteString.copyFromUtf8(

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("alone") // needs the whole machine; see the POM
 @Tag("extended")
+@Tag("load")
 class VolumeTest {
 
     private static final int ORDERS = Integer.getInteger("crash.orders", 100);
