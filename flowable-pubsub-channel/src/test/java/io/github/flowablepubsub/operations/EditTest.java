@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a message whose body an operator has edited is ordered and deduplicated like a new message. */
 @Tag("one-at-a-time")
+@Tag("extended")
 class EditTest {
 
     private static final String BY_KEY = "{'deduplication': {'key': 'correlationKey'}}";

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.springframework.context.SmartLifecycle;
  * Tests when the JVM exits in an application with neither a web server nor an async executor. The tests look for
  * non-daemon threads, which keep a JVM running.
  */
+@Tag("extended")
 class KeepAliveTest {
 
     private final TestApp testApp = new TestApp();

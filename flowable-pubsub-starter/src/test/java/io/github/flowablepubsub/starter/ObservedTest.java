@@ -27,6 +27,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The metrics and application events of an app, with and without a meter registry. */
+@Tag("extended")
 class ObservedTest {
 
     @Configuration(proxyBeanMethods = false)
@@ -171,7 +172,6 @@ class ObservedTest {
     }
 
     @Test
-    @Tag("extended")
     void gaugesReportTheStateOfTheInbox() {
         try (ConfigurableApplicationContext app = run(Registry.class)) {
             MeterRegistry registry = app.getBean(MeterRegistry.class);

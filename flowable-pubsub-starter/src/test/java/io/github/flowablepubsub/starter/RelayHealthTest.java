@@ -24,6 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the health status and metrics of a node that is running but delivers no messages. */
+@Tag("extended")
 class RelayHealthTest {
     private final TestApp testApp = new TestApp();
 
@@ -60,7 +61,6 @@ class RelayHealthTest {
     }
 
     @Test
-    @Tag("extended")
     void theRelayAddsThreadsWhenDeliveriesHang_andMetricsAndHealthCountThoseDeliveries() {
         CountDownLatch service = new CountDownLatch(1);
         try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=2s")) {
@@ -106,7 +106,6 @@ class RelayHealthTest {
     }
 
     @Test
-    @Tag("extended")
     void healthReportsAPullStreamThatStalledWithMessagesPending_butNotAnIdleStream() {
         try (var app = testApp.run("--flowable.pubsub.subscriber.max-silence=3s")) {
             PubSubRuntime runtime = app.getBean(PubSubEngineConfigurator.class).runtime();

@@ -57,6 +57,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the {@code pubsubinbox} Actuator endpoint over HTTP. */
+@Tag("extended")
 class InboxEndpointTest {
 
     private static final String EXPOSED = "--management.endpoints.web.exposure.include=pubsubinbox";
@@ -377,7 +378,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void withoutShowPayloadAPublishErrorIsShown_butTheErrorOfTheFollowingStepIsHidden() {
         try (ConfigurableApplicationContext app = run(EXPOSED, "--flowable.pubsub.admin.show-payload=false")) {
             app.getBean(EventRepositoryService.class)
@@ -425,7 +425,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void duringADatabaseOutageRequestsGet503WithTheCause() throws SQLException {
         try (ConfigurableApplicationContext app = run(EXPOSED, "--spring.datasource.hikari.connection-timeout=1000");
                 Connection connection = app.getBean(DataSource.class).getConnection();
@@ -500,7 +499,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void previewingAMessageReturnsItsCorrelationKeyAndFieldsWithoutStoringIt() {
         try (ConfigurableApplicationContext app = run(
                 EXPOSED,
@@ -530,7 +528,6 @@ class InboxEndpointTest {
     }
 
     @ParameterizedTest
-    @Tag("extended")
     @ValueSource(
             strings = {
                 "--spring.mvc.servlet.path=/api --management.endpoints.web.base-path=/manage",
@@ -567,7 +564,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void theEndpointServesTheConsole_andTheStatusOfTheChannels() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             Map<String, String> files = Map.of(
@@ -606,7 +602,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void withOnlyReadRolesEveryChangeIsRefused() {
         try (ConfigurableApplicationContext app =
                 run(EXPOSED, "--test.logged-in=true", "--flowable.pubsub.admin.read-roles=READER")) {
@@ -619,7 +614,6 @@ class InboxEndpointTest {
     }
 
     @Test
-    @Tag("extended")
     void withoutShowPayloadAnOperatorCannotPreviewEditOrEnterAMessage() {
         try (ConfigurableApplicationContext app =
                 run(EXPOSED, "--test.logged-in=true", "--flowable.pubsub.admin.write-roles=OPERATOR")) {
@@ -644,7 +638,6 @@ class InboxEndpointTest {
      * step.
      */
     @Test
-    @Tag("extended")
     void withoutShowPayloadNoRouteShowsTheErrorTextOfAFailedStep() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             String syncInstance = startFailingOrder(app, "sync-order", false);
