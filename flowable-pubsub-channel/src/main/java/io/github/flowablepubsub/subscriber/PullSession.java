@@ -89,6 +89,7 @@ final class PullSession {
      * overtake messages that were nacked earlier.
      */
     void abandon() {
+        cancelStreams(); // first, because other threads nack as soon as they see the mark
         abandoned = true;
         stop();
     }
@@ -98,7 +99,18 @@ final class PullSession {
     }
 
     void stop() {
+        cancelStreams();
         clients.forEach(client -> client.subscriber().stopAsync());
+    }
+
+    /**
+     * Cancels the streams on the calling thread. The client library cancels them on a thread of its own, which a nack
+     * can overtake. Pub/Sub would then redeliver the message to the closing stream, where it uses up a delivery attempt
+     * and may stay leased until its ack deadline.
+     */
+    private void cancelStreams() {
+        clients.forEach(client -> client.refuseStreams().run());
+        streams.cancel("the subscriber is stopping");
     }
 
     /**

@@ -1,0 +1,92 @@
+package io.github.flowablepubsub.subscriber;
+
+import static io.github.flowablepubsub.lab.BillingLab.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.api.gax.batching.FlowControlSettings;
+import com.google.cloud.pubsub.v1.AckReplyConsumer;
+import io.github.flowablepubsub.channel.ByteSize;
+import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a session which ends does not receive the messages that it nacks again. */
+class PullSessionTest {
+
+    private static final String SUB = "orders-sub";
+
+    private final PubSubServer server = PubSubServer.start();
+    private final SubscriberFactory subscribers = new SubscriberFactory(Duration.ofMinutes(1));
+    private final Queue<AckReplyConsumer> received = new ConcurrentLinkedQueue<>();
+
+    @AfterEach
+    void stop() {
+        subscribers.close();
+        server.close();
+    }
+
+    @Test
+    void anAbandonedSessionClosesItsStreamWithoutWaitingForTheClientLibrary() throws Exception {
+        assertNackedMessageIsLeftToOthers(PullSession::abandon);
+    }
+
+    @Test
+    void aStoppedSessionClosesItsStreamWithoutWaitingForTheClientLibrary() throws Exception {
+        assertNackedMessageIsLeftToOthers(PullSession::stop);
+    }
+
+    private void assertNackedMessageIsLeftToOthers(Consumer<PullSession> end) throws Exception {
+        server.createTopic("orders");
+        server.createSubscription(SUB, "orders");
+        server.publish("orders", "{}");
+        PullSession session = newSession();
+        session.start();
+        soon().until(() -> received.size() == 1);
+
+        end.accept(session);
+
+        soon().untilAsserted(() -> assertThat(server.stats(SUB).openStreams()).isZero());
+        received.remove().nack();
+        soon().until(() -> server.stats(SUB).backlog() == 1);
+        session.awaitStopped(System.nanoTime() + Duration.ofSeconds(30).toNanos());
+        assertThat(server.stats(SUB).deliveries()).isEqualTo(1);
+        assertThat(server.stats(SUB).streamsOpened()).isEqualTo(1);
+    }
+
+    private PullSession newSession() throws IOException {
+        var connection = PubSubConnection.toEmulator(PubSubServer.PROJECT, server.endpoint());
+        var settings = new ConsumerSettings(1, 10, new ByteSize(1024), Duration.ofHours(1));
+        var limits = FlowControlSettings.getDefaultInstance();
+        return new PullSession(SUB, connection, null, session -> {
+            var interceptors = List.of(session.streams, new IgnoredCancellation());
+            var source = new SubscriberFactory.Source(connection, SUB, settings, limits, interceptors, 0);
+            return subscribers.build(source, List.of((message, reply) -> received.add(reply)));
+        });
+    }
+
+    /** Simulates a busy machine, on which the client library's thread has not got round to cancelling its stream. */
+    private static final class IgnoredCancellation implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void cancel(String message, Throwable cause) {}
+            };
+        }
+    }
+}
