@@ -195,15 +195,26 @@ public record PubSubProperties(
      * @param deliveryTimeout time after which a running delivery is interrupted and counts as failed; 0 for never
      */
     public record Relay(
-            @DefaultValue("true") boolean enabled,
-            @DefaultValue("4") int threads,
-            @DefaultValue("5s") Duration sweepInterval,
-            @DefaultValue("1m") Duration stuckAfter,
-            @DefaultValue("0s") Duration deliveryTimeout) {
+            boolean enabled, int threads, Duration sweepInterval, Duration stuckAfter, Duration deliveryTimeout) {
 
-        /** Creates the relay properties from all values. Spring Boot binds through this constructor. */
-        @ConstructorBinding
+        private static final int INITIAL_THREADS = 4;
+
+        /** Creates the relay properties from all values. */
         public Relay {}
+
+        /**
+         * Creates the relay properties for Spring Boot's binding. Here {@code threads} may be null, so that IDEs show
+         * no default: a user who copied that number would stop the relay from growing.
+         */
+        @ConstructorBinding
+        Relay(
+                @DefaultValue("true") boolean enabled,
+                @Nullable Integer threads,
+                @DefaultValue("5s") Duration sweepInterval,
+                @DefaultValue("1m") Duration stuckAfter,
+                @DefaultValue("0s") Duration deliveryTimeout) {
+            this(enabled, threads == null ? INITIAL_THREADS : threads, sweepInterval, stuckAfter, deliveryTimeout);
+        }
 
         /** Creates relay properties that report a delivery as stuck after one minute, and never interrupt it. */
         public Relay(boolean enabled, int threads, Duration sweepInterval) {

@@ -35,9 +35,7 @@ class MetadataTest {
             assertThat(description).as(name).isNotBlank();
             // Omits Spring Boot's standard endpoint properties, and those that the channel module documents.
             if (name.startsWith("flowable.pubsub.") && !name.matches("flowable\\.pubsub\\.(policy|consumer)\\..*")) {
-                // Omits the default of relay.threads: the properties record needs a value, but the relay uses it only
-                // if the application sets it.
-                JsonElement value = name.equals("flowable.pubsub.relay.threads") ? null : property.get("defaultValue");
+                JsonElement value = property.get("defaultValue");
                 rows.put(
                         name,
                         "| `%s` | %s | %s | %s%s. |\n"

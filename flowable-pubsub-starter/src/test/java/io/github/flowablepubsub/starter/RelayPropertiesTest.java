@@ -1,0 +1,36 @@
+package io.github.flowablepubsub.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** Checks the values that a program reads from {@link PubSubProperties#relay()}. */
+class RelayPropertiesTest {
+
+    @Test
+    void withoutPropertiesTheRecordHasTheInitialNumberOfThreads() {
+        assertThat(bind(Map.of())).isEqualTo(new PubSubProperties.Relay(true, 4, Duration.ofSeconds(5)));
+    }
+
+    @Test
+    void anotherRelayPropertyLeavesTheThreadsAlone() {
+        assertThat(bind(Map.of("flowable.pubsub.relay.enabled", "false")))
+                .isEqualTo(new PubSubProperties.Relay(false, 4, Duration.ofSeconds(5)));
+    }
+
+    @Test
+    void theRecordHasTheNumberOfThreadsThatIsSet() {
+        assertThat(bind(Map.of("flowable.pubsub.relay.threads", "9")))
+                .isEqualTo(new PubSubProperties.Relay(true, 9, Duration.ofSeconds(5)));
+    }
+
+    private static PubSubProperties.Relay bind(Map<String, String> properties) {
+        return new Binder(new MapConfigurationPropertySource(properties))
+                .bindOrCreate("flowable.pubsub", PubSubProperties.class)
+                .relay();
+    }
+}
