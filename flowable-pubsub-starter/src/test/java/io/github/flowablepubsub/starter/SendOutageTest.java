@@ -105,7 +105,10 @@ class SendOutageTest {
     /** Advances the clock, waits until no send job is due or running, and returns the channel's unsent events. */
     private static List<Sends.Send> after(Duration time, String channel) {
         now = now.plus(time);
-        soon().until(() -> app.engine().getManagementService().createJobQuery().count() == 0
+        ManagementService jobs = app.engine().getManagementService();
+        // A due timer job becomes an executable job. Counting in that order can't miss a job that is moving.
+        soon().until(() -> jobs.createTimerJobQuery().executable().count() == 0
+                && jobs.createJobQuery().count() == 0
                 && app.unsent(channel).stream().allMatch(SendOutageTest::isAtRest));
         return app.unsent(channel);
     }
