@@ -21,6 +21,9 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("no-message-is-lost")
 public class BufferingTest {
 
+    /** Negative, because a time or a message id can contain the digits of any positive number. */
+    private static final int BODY_VALUE = -987654321;
+
     private static final String SHORT = "{\"buffer\": {\"timeToLive\": \"PT1S\"}}";
 
     private final Lab lab = Lab.start(TestDatabase.H2);
@@ -131,12 +134,12 @@ public class BufferingTest {
                     .singleElement()
                     .asString()
                     .contains("waiting since", "buffered until", "channel soon", "key once")
-                    .doesNotContain("4711");
+                    .doesNotContain(String.valueOf(BODY_VALUE));
         }
     }
 
     private InboxTable.Row alarmed(String order, String reason) {
-        String id = lab.publish("soon", Models.completion(order, 4711));
+        String id = lab.publish("soon", Models.completion(order, BODY_VALUE));
         String alarmed = "STATE_ = 'WAITING' and ALARMED_AT_ is not null and MESSAGE_ID_ = '" + id + "'";
         Lab.eventually("alarm of " + id, () -> lab.inbox.rows(alarmed).size() == 1);
         InboxTable.Row row = lab.inbox.rows(alarmed).get(0);

@@ -36,6 +36,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class DeadLetterJobsContract {
 
+    /** Negative, because a time or a message id can contain the digits of any positive number. */
+    private static final int BODY_VALUE = -987654321;
+
     private static final String REPAIR =
             "UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP WHERE ID_ = ";
 
@@ -96,7 +99,7 @@ abstract class DeadLetterJobsContract {
     void aParkedMessageHasADeadLetterJobThatShowsEverythingButTheBody() {
         String message = lab().publish(
                         "no-buffer",
-                        ByteString.copyFromUtf8(Models.completion("Ä-1", 4711)),
+                        ByteString.copyFromUtf8(Models.completion("Ä-1", BODY_VALUE)),
                         Map.of("origin", "Warehouse"));
         InboxTable.Row row = lab().inbox.messageInState(message, "PARKED");
         Job job = jobs().deadLetter(row.id());
@@ -110,7 +113,7 @@ abstract class DeadLetterJobsContract {
         assertThat(job.getRetries()).isZero();
         assertThat(jobs().management().getDeadLetterJobExceptionStacktrace(job.getId()))
                 .contains("no-buffer", message, "Ä-1", "NO_MATCH", "origin", "Warehouse", "time to live")
-                .doesNotContain("4711");
+                .doesNotContain(String.valueOf(BODY_VALUE));
     }
 
     @Test
