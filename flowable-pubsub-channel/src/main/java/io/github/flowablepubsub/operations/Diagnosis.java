@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.inbox.MessageState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,13 +13,43 @@ import org.jspecify.annotations.Nullable;
  * @param mayRepeat row id of a message that this parked message may duplicate: the message that holds the same
  *     deduplication key, or a later, delivered message with the same event and correlation key. Null if no such message
  *     is known, or if {@code enteredInstead} is the message to compare with
+ * @param copies for a conflict, the messages to compare this one with. Discarded ones are listed only if no other is
+ *     known. Empty if there is no conflict, or retention has removed the other message
+ * @param choices for a conflict, {@code nextStep} as a list of alternatives, of which the operator chooses one;
+ *     otherwise empty
  */
 public record Diagnosis(
         String cause,
         String nextStep,
         @Nullable Long blockedBy,
         @Nullable Long enteredInstead,
-        @Nullable Long mayRepeat) {
+        @Nullable Long mayRepeat,
+        List<Copy> copies,
+        List<String> choices) {
+
+    /**
+     * Describes another message that may report the same event.
+     *
+     * @param row id of its row
+     * @param event its event key; null if that could not be read
+     * @param instances ids of up to 20 instances that it has triggered or started
+     */
+    public record Copy(
+            long row,
+            MessageState state,
+            @Nullable String event,
+            @Nullable String correlationKey,
+            List<String> instances) {}
+
+    /** Creates a diagnosis without {@code copies} and {@code choices}. */
+    public Diagnosis(
+            String cause,
+            String nextStep,
+            @Nullable Long blockedBy,
+            @Nullable Long enteredInstead,
+            @Nullable Long mayRepeat) {
+        this(cause, nextStep, blockedBy, enteredInstead, mayRepeat, List.of(), List.of());
+    }
 
     /** Creates a diagnosis without {@code mayRepeat}. */
     public Diagnosis(String cause, String nextStep, @Nullable Long blockedBy, @Nullable Long enteredInstead) {

@@ -16,8 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The texts of a parked message's dead-letter job: one line for lists, and a report in place of the stack trace. Values
  * are untrusted, and are sanitized so that they can neither break the job's columns nor forge lines of the report.
+ *
+ * @param conflict the diagnosis, if the message conflicts with another
  */
-record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nullable String consoleUrl) {
+record JobText(
+        InboxMessage row,
+        InboxContent content,
+        @Nullable Diagnosis conflict,
+        boolean showPayload,
+        @Nullable String consoleUrl) {
 
     /** The maximum number of characters of a body that a job's report shows. */
     static final int MAX_BODY = 100_000;
@@ -66,7 +73,7 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
                         line("Redeliveries", row.duplicates()))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("\n"));
-        String toDo = Reason.advice(row.reason())
+        String toDo = advice()
                 + "\nThen move this job: the message is retried. Or delete it: the message is discarded."
                 + (consoleUrl == null ? "" : "\nIn the browser: " + consoleUrl + "?at=/" + row.id());
         return """
@@ -89,6 +96,30 @@ record JobText(InboxMessage row, InboxContent content, boolean showPayload, @Nul
                 """
                 .formatted(
                         wrapped(error()), wrapped(toDo), rows, indented(Texts.storable(content.attributes())), body());
+    }
+
+    /** The report is written once, so the advice for a conflict says which moment it describes. */
+    private String advice() {
+        if (conflict == null) {
+            return Reason.advice(row.reason());
+        }
+        return Stream.of(
+                        Stream.of(conflict.cause()),
+                        conflict.copies().stream().map(JobText::describe),
+                        Stream.of("That was at " + row.now() + ". Check in the console that it still holds."),
+                        conflict.choices().isEmpty()
+                                ? Stream.of(conflict.nextStep())
+                                : conflict.choices().stream().map(choice -> "- " + choice))
+                .flatMap(lines -> lines)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String describe(Diagnosis.Copy copy) {
+        String key = copy.correlationKey();
+        return Texts.printable("Row " + copy.row() + (copy.event() == null ? "" : ", event " + copy.event())
+                        + (key == null ? "" : ", key " + Keys.readable(key)))
+                + ": " + Explanation.word(copy.state())
+                + (copy.instances().isEmpty() ? "" : " to " + String.join(", ", copy.instances())) + ".";
     }
 
     /**

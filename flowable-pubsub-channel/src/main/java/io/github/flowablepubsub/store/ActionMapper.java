@@ -95,6 +95,9 @@ public interface ActionMapper {
 
     DedupKeys dedupKeys(long id);
 
+    /** Returns a channel's deduplication keys that lie in the range and match the pattern, whose escape is "!". */
+    List<String> dedupKeysLike(ChannelId channel, String pattern, String from, String to, int limit);
+
     /** Replaces the content of a row, and leaves it without a deduplication key. */
     int edit(long id, NewMessage message);
 

@@ -123,22 +123,6 @@ public final class DeduplicationKeys {
     }
 
     /**
-     * Returns the id of the row whose deduplication key a stored message conflicts with. Returns null if that row is
-     * gone, or if the key was too long to be stored in full.
-     */
-    public static @Nullable Long conflictingRow(InboxSession session, InboxMessage message) {
-        ActionMapper.DedupKeys keys = session.actions().dedupKeys(message.id());
-        String own = keys.current();
-        String suffix = conflictKey("", keys.bodyHash(), message.eventKey());
-        if (own == null || !own.endsWith(suffix)) {
-            return null;
-        }
-        String contested = own.substring(0, own.length() - suffix.length());
-        List<Holder> found = session.inbox().keyHolders(message.channel(), List.of(contested), 0);
-        return found.isEmpty() ? null : found.get(0).rowId();
-    }
-
-    /**
      * Returns whether a broadcast from Pub/Sub has the deduplication key of a message that an operator entered
      * manually. The entered message reached only one receiver, so the other receivers still need the broadcast.
      */
@@ -183,7 +167,11 @@ public final class DeduplicationKeys {
      * message arrived before its event was deployed.
      */
     static String withoutTenant(String key, NewMessage message) {
-        String prefix = TenantPrefix.of(message.tenantId());
+        return withoutTenant(key, message.tenantId());
+    }
+
+    static String withoutTenant(String key, String tenant) {
+        String prefix = TenantPrefix.of(tenant);
         return key.startsWith(prefix) ? key.substring(prefix.length()) : key;
     }
 

@@ -91,6 +91,13 @@
         select ID_, DEDUP_KEY_, ORIGINAL_DEDUP_KEY_, BODY_HASH_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
     </select>
 
+    <select id="dedupKeysLike" resultType="string" flushCache="true">
+        select DEDUP_KEY_ from ${prefix}FLW_PUBSUB_DEDUP
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and DEDUP_KEY_ > #{from} and DEDUP_KEY_ &lt; #{to} and DEDUP_KEY_ like #{pattern} escape '!'
+        order by DEDUP_KEY_ limit #{limit}
+    </select>
+
     <update id="edit">
         update ${prefix}FLW_PUBSUB_INBOX
         set PAYLOAD_ = #{message.content.text,jdbcType=VARCHAR}, PAYLOAD_BYTES_ = #{message.content.bytes,javaType=_byte[],jdbcType=BINARY},

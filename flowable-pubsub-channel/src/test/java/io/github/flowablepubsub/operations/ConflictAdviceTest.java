@@ -7,13 +7,16 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the advice that operators see for a conflicting duplicate (same deduplication key, different body). Each test
@@ -35,29 +39,43 @@ class ConflictAdviceTest {
 
     private static final ChannelId PAYMENTS = new ChannelId("paid", "");
     private static final ChannelId RELEASES = new ChannelId("released", "");
-    private static final String KEEP_ONE_COPY = "check that the right copy can still be delivered."
-            + " Only then discard any other undelivered copy."
-            + " After that, retry the right copy";
+    private static final ChannelId BROADCASTS = new ChannelId("announced", "");
+
+    private static final String SEPARATE = "Separate events";
+    private static final String OTHER_IS_RIGHT = "Same event, and the other is right";
+    private static final String OTHER_IS_WRONG = "Same event, and the other is wrong";
+
+    /** What a choice can tell an operator to do. A condition such as "if it is wrong" is the operator's to check. */
+    private static final Pattern STEP =
+            Pattern.compile("(?i)(discard|retry) (this one|it|the other)|edit (and retry it|the other)");
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
-    private final JavaDelegate book = execution -> bookings.add(execution.getVariable("orderId", String.class));
+    private final List<String> notes = new CopyOnWriteArrayList<>();
+    private final JavaDelegate book = execution -> {
+        bookings.add(execution.getVariable("orderId", String.class));
+        notes.add(String.valueOf(execution.getVariable("note")));
+    };
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("book", book));
     private final PubSubInboxService inbox = lab.node.pubsub.inbox();
 
     private int tests;
     private String order = "";
+    private String reference = "";
 
     @BeforeAll
     void deploy() {
         deployChannel(PAYMENTS, true, "");
-        String correlation = "<flowable:eventCorrelationParameter name='orderId' value='${orderId}'/>";
-        // The process waits again, so that a surplus delivery shows as a second booking.
-        lab.node.deployProcess(Models.chain(
-                "billing",
-                waitFor("first", "paid", correlation),
-                Models.service("book", "book"),
-                waitFor("second", "paid", correlation),
-                Models.service("bookAgain", "book")));
+        deployChannel(BROADCASTS, true, ", \"cardinality\": \"all\"");
+        String mapping = "<flowable:eventCorrelationParameter name='orderId' value='${orderId}'/>"
+                + "<flowable:eventOutParameter source='note' target='note'/>";
+        // The processes wait again, so that a surplus delivery shows as a second booking.
+        Map.of("billing", PAYMENTS, "listening", BROADCASTS)
+                .forEach((process, channel) -> lab.node.deployProcess(Models.chain(
+                        process,
+                        waitFor("first", channel.key(), mapping),
+                        Models.service("book", "book"),
+                        waitFor("second", channel.key(), mapping),
+                        Models.service("bookAgain", "book"))));
         deployChannel(RELEASES, false, ", \"cardinality\": \"all\"");
         lab.node.deployProcess(
                 Models.chain("shipping", waitFor("wait", "released", ""), Models.service("ship", "book")));
@@ -67,6 +85,8 @@ class ConflictAdviceTest {
     void nextOrder() {
         order = "A-" + ++tests;
         bookings.clear();
+        notes.clear();
+        reference = "R-" + tests;
     }
 
     @AfterAll
@@ -74,71 +94,308 @@ class ConflictAdviceTest {
         lab.close();
     }
 
-    @Test
-    void aCopyOfADeliveredPaymentIsNotBookedAgain() {
-        start("billing", order);
-        long first = publish(PAYMENTS, order, "first", "DONE");
-        long copy = publish(PAYMENTS, order, "second", "PARKED");
+    static Stream<ChannelId> channels() {
+        return Stream.of(PAYMENTS, BROADCASTS);
+    }
 
-        followAdvice(copy, first, copy);
-
-        assertThat(bookings).containsExactly(order);
+    static Stream<Arguments> channelsAndStates() {
+        return channels().flatMap(channel -> Stream.of(MessageState.WAITING, MessageState.PARKED)
+                .map(state -> Arguments.of(channel, state)));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"WAITING", "PARKED", "DISCARDED"})
-    void followingTheAdviceBooksAPaymentResentWithTheRightOrderIdOnce_ifTheTypoWasUndelivered(MessageState state) {
-        start("billing", order);
-        long mistyped = leave(publish(PAYMENTS, "mistyped-" + order, "first", "WAITING"), state);
-        long corrected = publish(PAYMENTS, order, "second", "PARKED");
+    @MethodSource("channels")
+    void aCopyOfADeliveredMessageIsNotBookedAgain(ChannelId channel) {
+        List<String> instances = startReceivers(channel, order);
+        long first = publish(channel, order, "first", "DONE");
+        long copy = publish(channel, order, "second", "PARKED");
 
-        followAdvice(corrected, corrected, mistyped);
+        Diagnosis diagnosis = diagnosis(copy);
+        assertThat(diagnosis.cause()).contains("which was delivered");
+        assertThat(diagnosis.copies()).singleElement().satisfies(other -> {
+            assertThat(other.row()).isEqualTo(first).isEqualTo(diagnosis.mayRepeat());
+            assertThat(other.correlationKey()).isEqualTo(order);
+            assertThat(other.instances()).containsExactlyInAnyOrderElementsOf(instances);
+        });
+        follow(
+                copy,
+                channel.equals(PAYMENTS)
+                        ? "Same event, and the other reached the right"
+                        : "Same event, and no listener");
 
-        assertThat(bookings).containsExactly(order);
+        assertBooked(channel, "first");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aMessageResentWithTheRightOrderIdIsBookedOnce_ifTheTypoHitAnotherOrder(ChannelId channel) {
+        startReceivers(channel, order);
+        startReceivers(channel, "stranger-" + order);
+        publish(channel, "stranger-" + order, "mistyped", "DONE");
+        long corrected = publish(channel, order, "corrected", "PARKED");
+
+        follow(
+                corrected,
+                channel.equals(PAYMENTS)
+                        ? "Same event, but the other reached the wrong"
+                        : "Same event, and a listener");
+
+        assertBooked(channel, "mistyped", "corrected");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channelsAndStates")
+    void aMessageResentWithTheRightOrderIdIsBookedOnce_andTheTypoNever(ChannelId channel, MessageState state) {
+        startReceivers(channel, order);
+        long mistyped = leave(publish(channel, "next-" + order, "mistyped", "WAITING"), state);
+        long corrected = publish(channel, order, "corrected", "PARKED");
+
+        assertThat(diagnosis(corrected).cause()).contains("which can still be delivered");
+        follow(corrected, OTHER_IS_WRONG);
+        startReceivers(channel, "next-" + order);
+
+        assertThat(message(mistyped).state()).isEqualTo(MessageState.DISCARDED);
+        assertBooked(channel, "corrected");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channelsAndStates")
+    void anUndeliveredOriginalIsBookedOnce_ifItsDuplicateIsWrong(ChannelId channel, MessageState state) {
+        long first = leave(publish(channel, order, "first", "WAITING"), state);
+        long wrong = publish(channel, order, "wrong", "PARKED");
+
+        whilePaused(channel, () -> {
+            follow(wrong, OTHER_IS_RIGHT);
+            startReceivers(channel, order);
+        });
+
+        awaitDelivery(first);
+        assertBooked(channel, "first");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aCorrectedMessageIsNotRetried_ifTheOtherWasDeliveredAfterTheOperatorReadTheAdvice(ChannelId channel) {
+        long wrong = publish(channel, order, "wrong", "WAITING");
+        long corrected = publish(channel, order, "corrected", "PARKED");
+        Diagnosis read = diagnosis(corrected);
+        whilePaused(channel, () -> startReceivers(channel, order));
+        awaitDelivery(wrong);
+
+        follow(corrected, read, OTHER_IS_WRONG);
+
+        assertThat(diagnosis(corrected).cause()).contains("which was delivered");
+        assertBooked(channel, "wrong");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void theLastCopyIsBookedOnce_ifTheOtherWasDiscarded(ChannelId channel) {
+        startReceivers(channel, order);
+        leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
+        long corrected = publish(channel, order, "corrected", "PARKED");
+
+        assertThat(diagnosis(corrected).cause()).contains("which was discarded");
+        follow(corrected, "This one is right");
+
+        assertBooked(channel, "corrected");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aWrongLastCopyIsBookedOnceAfterItsEdit(ChannelId channel) {
+        leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
+        long wrong = publish(channel, order, "wrong", "PARKED");
+        startReceivers(channel, order);
+
+        follow(wrong, "This one is wrong");
+
+        assertBooked(channel, "edited");
     }
 
     @Test
-    void followingTheAdviceBooksAPaymentResentWithTheRightOrderIdOnce_ifTheTypoHitAnotherOrder() {
-        start("billing", order);
-        start("billing", "stranger");
-        long mistyped = publish(PAYMENTS, "stranger", "first", "DONE");
-        long corrected = publish(PAYMENTS, order, "second", "PARKED");
+    void theAdviceWarnsThatAnEditIntoTheDiscardedMessageLosesTheLastCopy() {
+        leave(publish(PAYMENTS, order, "first", "WAITING"), MessageState.DISCARDED);
+        long wrong = publish(PAYMENTS, order, "wrong", "PARKED");
 
-        followAdvice(corrected, corrected, mistyped);
+        assertThat(diagnosis(wrong).nextStep()).contains("Don't make it an exact copy of the other");
+        inbox.editAndRetry(message(wrong).seen(), body(order, "first").getBytes(UTF_8), Map.of(), "erika", "as first");
 
-        assertThat(bookings).containsExactly("stranger", order);
+        assertThat(message(wrong).state()).isEqualTo(MessageState.DISCARDED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aCopyIsNotBookedAgain_ifTheOtherWasDeliveredAndIsGone(ChannelId channel) {
+        startReceivers(channel, order);
+        long first = publish(channel, order, "first", "DONE");
+        long copy = publish(channel, order, "second", "PARKED");
+        remove(first);
+
+        assertThat(diagnosis(copy).cause()).contains("whose outcome is no longer known");
+        assertThat(diagnosis(copy).copies()).isEmpty();
+        follow(copy, "Same event, and your own systems show that");
+
+        assertBooked(channel, "first");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aCopyIsBookedOnce_ifTheOtherWasDiscardedAndIsGone(ChannelId channel) {
+        long first = leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
+        long copy = publish(channel, order, "second", "PARKED");
+        remove(first);
+        startReceivers(channel, order);
+
+        follow(copy, "Same event, and they show that");
+
+        assertBooked(channel, "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void twoInstalmentsAreBothBooked_ifTheFirstWasDelivered(ChannelId channel) {
+        startReceivers(channel, order);
+        publish(channel, order, "first", "DONE");
+
+        follow(publish(channel, order, "second", "PARKED"), SEPARATE);
+
+        assertBooked(channel, "first", "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void twoInstalmentsAreBothBooked_ifTheFirstStillWaits(ChannelId channel) {
+        publish(channel, order, "first", "WAITING");
+        long second = publish(channel, order, "second", "PARKED");
+
+        whilePaused(channel, () -> {
+            follow(second, SEPARATE);
+            startReceivers(channel, order);
+        });
+
+        awaitDelivery(second);
+        assertBooked(channel, "first", "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void twoInstalmentsAreBothBooked_ifTheFirstIsGone(ChannelId channel) {
+        startReceivers(channel, order);
+        long first = publish(channel, order, "first", "DONE");
+        long second = publish(channel, order, "second", "PARKED");
+        remove(first);
+
+        follow(second, SEPARATE);
+
+        assertBooked(channel, "first", "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aCopyThatNobodyShouldGetIsNeverBooked(ChannelId channel) {
+        leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
+        long copy = publish(channel, order, "second", "PARKED");
+
+        follow(copy, channel.equals(PAYMENTS) ? "No instance should ever" : "No listener should ever");
+        startReceivers(channel, order);
+
+        assertThat(message(copy).state()).isEqualTo(MessageState.DISCARDED);
+        assertBooked(channel);
+    }
+
+    /** The key has the characters that SQL's LIKE treats specially. Another key begins with it. */
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aThirdCopyIsNotTakenForTheLast_ifTheFirstWasDiscardedAndTheSecondDelivered(ChannelId channel) {
+        reference = "R_%!" + tests + "#2";
+        publish(channel, "other-" + order, "unrelated", "WAITING");
+        reference = "R_%!" + tests;
+        startReceivers(channel, order);
+        leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
+        long second = publish(channel, order, "second", "PARKED");
+        follow(second, "This one is right");
+        long third = publish(channel, "retyped-" + order, "third", "PARKED");
+
+        assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(second);
+        follow(
+                third,
+                channel.equals(PAYMENTS)
+                        ? "Same event, and the other reached the right"
+                        : "Same event, and no listener");
+
+        assertBooked(channel, "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void oneOfThreeUndeliveredCopiesIsBookedOnce(ChannelId channel) {
+        startReceivers(channel, order);
+        long first = publish(channel, "next-" + order, "first", "WAITING");
+        long second = publish(channel, order, "second", "PARKED");
+        long third = publish(channel, order, "third", "PARKED");
+
+        assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(first, second);
+        follow(third, "Same event, and it is still needed");
+        startReceivers(channel, "next-" + order);
+
+        assertThat(Stream.of(first, second).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
+        assertBooked(channel, "third");
     }
 
     @Test
-    void followingTheAdviceDeliversAParkedOriginalOnce_ifItsDuplicateIsWrong() {
-        long first = leave(publish(PAYMENTS, order, "first", "WAITING"), MessageState.PARKED);
-        long wrong = publish(PAYMENTS, order, "second", "PARKED");
-        start("billing", order);
+    void aCopyIsNotTakenForTheLast_ifThePaymentWasResentWithANewReference() {
+        startReceivers(PAYMENTS, order);
+        leave(publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
+        long copy = publish(PAYMENTS, order, "second", "PARKED");
+        reference += "-new";
+        publish(PAYMENTS, order, "resent", "DONE");
 
-        followAdvice(wrong, first, wrong);
+        follow(copy, "Same event, and the other reached the right");
 
-        assertThat(bookings).containsExactly(order);
+        assertBooked(PAYMENTS, "resent");
     }
 
     @Test
-    void aCorrectedEarlyPaymentIsBookedOnce_ifItsOrderStartsBetweenTheTwoAdvisedSteps() {
-        long wrong = publish(PAYMENTS, order, "first", "WAITING");
-        long corrected = publish(PAYMENTS, order, "second", "PARKED");
-        String advice = advice(corrected);
-        assertThat(advice).contains("discard any other", "retry the right copy");
+    void theOtherMessageIsNotSaidToBeGone_ifTheDeduplicationKeyIsTooLongToFindIt() {
+        reference += "x".repeat(200);
+        long first = publish(PAYMENTS, order, "first", "WAITING");
+        long copy = publish(PAYMENTS, order, "second", "PARKED");
 
-        if (advice.indexOf("discard any other") < advice.indexOf("retry the right copy")) {
-            leave(wrong, MessageState.DISCARDED);
-            start("billing", order);
-            inbox.retry(message(corrected).seen(), "erika");
-        } else {
-            // The wrong copy is older, so it is delivered before the operator can discard it.
-            inbox.retry(message(corrected).seen(), "erika");
-            start("billing", order);
-        }
-        lab.inbox.messageInState(message(corrected).messageId(), "DONE");
+        assertThat(diagnosis(copy).cause())
+                .contains("Its last error names the first")
+                .doesNotContain("no longer");
+        assertThat(diagnosis(copy).nextStep()).contains("First discard the other undelivered copies");
+        assertThat(message(copy).error()).contains("row " + first);
+    }
 
-        assertThat(bookings).containsExactly(order);
+    @Test
+    void theDeadLetterJobHasTheAdviceOfTheDiagnosis() {
+        String instance = startReceivers(PAYMENTS, order).get(0);
+        long first = publish(PAYMENTS, order, "first", "DONE");
+        long copy = publish(PAYMENTS, order, "second", "PARKED");
+
+        Jobs jobs = new Jobs(lab);
+        String report = jobs.management()
+                .getDeadLetterJobExceptionStacktrace(jobs.deadLetter(copy).getId())
+                .replaceAll("\\s+", " ");
+
+        assertThat(report)
+                .contains(diagnosis(copy).cause(), "Check in the console that it still holds")
+                .contains("Row " + first + ", event paid, key " + order + ": delivered to " + instance)
+                .contains(diagnosis(copy).choices());
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aMistypedMessageIsCorrectedAndBookedOnce_ifAnOperatorEntersItsPaymentAsWell(ChannelId channel) {
+        String instance = startReceivers(channel, order).get(0);
+        publish(channel, "mistyped-" + order, "mistyped", "WAITING");
+        long entry = enter(channel, instance, "PARKED");
+
+        follow(entry, "Same event");
+
+        assertBooked(channel, "edited");
     }
 
     @Test
@@ -172,29 +429,19 @@ class ConflictAdviceTest {
         assertThat(bookings).containsExactly(order);
     }
 
-    @Test
-    void theRealPaymentIsBookedOnce_ifTheManuallyEnteredCopyWasNotDelivered() {
-        String instance = start("billing", order);
-        inbox.pause(PAYMENTS, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
-        long entry = leave(enter(PAYMENTS, instance, "OPEN"), MessageState.PARKED);
-        inbox.resume(PAYMENTS, "erika", "done");
-        long real = publish(PAYMENTS, order, "real", "PARKED");
+    @ParameterizedTest
+    @MethodSource("channels")
+    void theRealMessageIsBookedOnce_ifTheManuallyEnteredCopyWasNotDelivered(ChannelId channel) {
+        String instance = startReceivers(channel, order).get(0);
+        whilePaused(channel, () -> leave(enter(channel, instance, "OPEN"), MessageState.PARKED));
+        long real = publish(channel, order, "real", "PARKED");
 
-        followAdvice(real, real, entry);
+        assertThat(diagnosis(real).nextStep())
+                .as("an entered message may be undeliverable, so it is never the one to keep")
+                .doesNotContain(OTHER_IS_RIGHT);
+        follow(real, "Same event");
 
-        assertThat(bookings).containsExactly(order);
-    }
-
-    @Test
-    void twoPaymentsWithTheSameDeduplicationKeyAreBothBookedIfTheSecondIsRetriedAsAdvised() {
-        start("billing", order);
-        publish(PAYMENTS, order, "first instalment", "DONE");
-        long second = publish(PAYMENTS, order, "second instalment", "PARKED");
-
-        assertThat(advice(second)).contains("separate events, discard neither, and retry this one");
-        retry(second);
-
-        assertThat(bookings).containsExactly(order, order);
+        assertBooked(channel, "real");
     }
 
     @Test
@@ -206,53 +453,111 @@ class ConflictAdviceTest {
         long real = publish(RELEASES, order, "real", "PARKED");
         assertThat(bookings).containsExactly("B-1");
 
-        assertThat(advice(real))
-                .startsWith("If the messages report separate events, discard neither")
-                .contains("only if no listener still needs it. If a listener needs it, " + KEEP_ONE_COPY)
-                .contains("reaches only one listener");
-        assertThat(List.of(advice(real), Reason.advice(message(real).reason())))
-                .as("the advice in the console, and in the log and the Admin UI")
-                .allMatch(text -> text.contains("all waiting listeners, even one that has already received a copy"));
-        retry(real);
+        assertThat(diagnosis(real).copies().get(0).instances()).containsExactly(instances.get(0));
+        assertThat(diagnosis(real).nextStep())
+                .contains("all waiting listeners, even one that has already received a copy");
+        follow(real, "Same event, and a listener still needs it");
 
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
     }
 
-    /**
-     * Retries or discards the two conflicting messages as the advice tells an operator to. If you reword the advice,
-     * check that this method still follows it.
-     */
-    private void followAdvice(long conflict, long right, long other) {
-        assertThat(advice(conflict))
-                .startsWith("If the messages report separate events")
-                .contains("If they report the same event and a copy was delivered to the right instance")
-                .contains(
-                        "discard this one.",
-                        "an instance still needs it, now or later, or should be started by it, " + KEEP_ONE_COPY,
-                        "unless a copy has meanwhile reached the right instance");
-        List<InboxMessage> copies = List.of(message(right), message(other));
-        if (copies.stream()
-                .anyMatch(copy -> copy.state() == MessageState.DONE && order.equals(copy.correlationKey()))) {
-            leave(conflict, MessageState.DISCARDED);
-        } else {
-            if (!message(other).state().successors().isEmpty()) {
-                leave(other, MessageState.DISCARDED);
+    private void follow(long row, String situation) {
+        follow(row, diagnosis(row), situation);
+    }
+
+    /** Takes the one choice that begins with the given words, and does what it says, in its order. */
+    private void follow(long row, Diagnosis diagnosis, String situation) {
+        List<String> choices = diagnosis.choices().stream()
+                .filter(choice -> choice.startsWith(situation))
+                .toList();
+        assertThat(choices).as("%s in: %s", situation, diagnosis.nextStep()).hasSize(1);
+        String action = choices.get(0).substring(choices.get(0).indexOf(':'));
+        List<Long> others = diagnosis.copies().stream().map(Diagnosis.Copy::row).toList();
+        Matcher step = STEP.matcher(action);
+        while (step.find()) {
+            String words = step.group().toLowerCase(Locale.ROOT);
+            for (long target : words.endsWith("the other") ? others : List.of(row)) {
+                if (!act(words, target)) {
+                    assertThat(action.substring(step.end())).contains("Only if that succeeds");
+                    return;
+                }
             }
-            retry(right);
+            if (words.startsWith("edit")) {
+                return;
+            }
         }
-        assertThat(Stream.of(right, other).map(row -> message(row).state()))
-                .as("no copy can be booked later")
-                .isSubsetOf(MessageState.DONE, MessageState.DISCARDED);
     }
 
-    private String advice(long row) {
+    /** Returns whether the action has succeeded. Unless its channel is paused, a retried message is delivered. */
+    private boolean act(String words, long row) {
+        if (message(row).state().successors().isEmpty()) {
+            return false;
+        } else if (words.startsWith("discard")) {
+            leave(row, MessageState.DISCARDED);
+            return true;
+        }
+        byte[] edited = body(order, "edited").getBytes(UTF_8);
+        Lab.eventually(
+                words,
+                () -> (words.startsWith("edit")
+                                ? inbox.editAndRetry(message(row).seen(), edited, Map.of(), "erika", "wrong")
+                                : inbox.retry(message(row).seen(), "erika"))
+                        instanceof RepairResult.Done);
+        if (inbox.pauses().isEmpty()) {
+            awaitDelivery(row);
+        }
+        return true;
+    }
+
+    private Diagnosis diagnosis(long row) {
         assertThat(message(row).reason()).isEqualTo("DUPLICATE_CONFLICT");
-        return inbox.diagnose(row).orElseThrow().nextStep();
+        Diagnosis diagnosis = inbox.diagnose(row).orElseThrow();
+        if (message(row).channel().equals(PAYMENTS)) {
+            assertThat(diagnosis.cause() + diagnosis.nextStep()).doesNotContain("broadcast", "listener");
+        }
+        assertThat(diagnosis.nextStep()).isEqualTo(String.join(" ", diagnosis.choices()));
+        return diagnosis;
     }
 
-    private void retry(long row) {
-        assertThat(inbox.retry(message(row).seen(), "erika")).isInstanceOf(RepairResult.Done.class);
+    /** Checks that each receiver has booked these messages once. */
+    private void assertBooked(ChannelId channel, String... expected) {
+        assertThat(notes)
+                .containsExactlyElementsOf(Stream.of(expected)
+                        .flatMap(note -> Collections.nCopies(receivers(channel), note).stream())
+                        .toList());
+    }
+
+    private static int receivers(ChannelId channel) {
+        return channel.equals(BROADCASTS) ? 2 : 1;
+    }
+
+    /** Starts the instances that wait for an order's messages. */
+    private List<String> startReceivers(ChannelId channel, String orderId) {
+        return Stream.generate(() -> start(channel.equals(BROADCASTS) ? "listening" : "billing", orderId))
+                .limit(receivers(channel))
+                .toList();
+    }
+
+    private void awaitDelivery(long row) {
         lab.inbox.messageInState(message(row).messageId(), "DONE");
+    }
+
+    /** Keeps a broadcast from reaching the first listener before the second has started. */
+    private void whilePaused(ChannelId channel, Runnable steps) {
+        inbox.pause(channel, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+        try {
+            steps.run();
+        } finally {
+            inbox.resume(channel, "erika", "done");
+        }
+    }
+
+    /** Removes a finished message, as retention does. */
+    private void remove(long row) {
+        lab.inbox.sql("delete from FLW_PUBSUB_DEDUP where MESSAGE_ID_ = '"
+                + message(row).messageId() + "'");
+        assertThat(lab.inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + row))
+                .isOne();
     }
 
     /**
@@ -297,7 +602,7 @@ class ConflictAdviceTest {
      * Returns a message body. All messages of one test have the same {@code reference}, which is the deduplication key.
      */
     private String body(String orderId, String note) {
-        return "{\"orderId\": \"%s\", \"reference\": \"R-%s\", \"note\": \"%s\"}".formatted(orderId, tests, note);
+        return "{\"orderId\": \"%s\", \"reference\": \"%s\", \"note\": \"%s\"}".formatted(orderId, reference, note);
     }
 
     private void deployChannel(ChannelId channel, boolean correlated, String morePolicy) {
@@ -306,7 +611,7 @@ class ConflictAdviceTest {
                 key + ".event",
                 """
                 {"key": "%s", "payload": [{"name": "orderId", "type": "string", "correlationParameter": %s},
-                  {"name": "reference", "type": "string"}]}
+                  {"name": "reference", "type": "string"}, {"name": "note", "type": "string"}]}
                 """
                         .formatted(key, correlated)));
         lab.channel(

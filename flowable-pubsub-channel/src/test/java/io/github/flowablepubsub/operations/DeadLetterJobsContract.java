@@ -12,6 +12,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -345,5 +346,23 @@ abstract class DeadLetterJobsContract {
                 lab().publish("business", ByteString.copyFromUtf8(Models.completion("g", 2)), Map.of("event", "7"));
         Job job = jobs().deadLetter(lab().inbox.messageInState(other, "PARKED").id());
         assertThat(job.getExceptionMessage()).startsWith("g DUPLICATE_CONFLICT: ");
+    }
+
+    /** The keys have the characters that SQL's LIKE treats specially, and one of them begins with the other. */
+    @Test
+    void theJobOfAConflictNamesEveryMessageWithItsDeduplicationKey_andNoOther() {
+        List<Long> rows = new ArrayList<>();
+        for (String key : List.of("ä_%!\\", "ä_%!\\", "ä_%!\\#2", "ä_%!\\#2", "ä_%!\\")) {
+            ByteString body = ByteString.copyFromUtf8(Models.completion("h" + rows.size(), 1));
+            rows.add(lab().inbox
+                    .messageInState(lab().publish("business", body, Map.of("event", key)), "PARKED")
+                    .id());
+        }
+
+        String report = jobs().management()
+                .getDeadLetterJobExceptionStacktrace(
+                        jobs().deadLetter(rows.get(4)).getId());
+
+        assertThat(report).contains("key h0: parked", "key h1: parked").doesNotContain("key h2", "key h3");
     }
 }

@@ -302,7 +302,8 @@ public interface EnterContract {
         assertThat(diagnosis.enteredInstead()).isEqualTo(entered.id());
         assertThat(diagnosis.nextStep())
                 .contains(
-                        "same event and a copy was delivered", "discard this one", "separate events, discard neither");
+                        "Same event, and the other reached the right instance: discard this one",
+                        "Separate events, such as two instalments: retry this one");
         service().discard(settled(first.messageId()).seen(), "erika", "entered");
         delivered(service().retry(settled(second.messageId()).seen(), "erika"));
         assertThat(lab().tasks(wait.instance())).isEqualTo(3);

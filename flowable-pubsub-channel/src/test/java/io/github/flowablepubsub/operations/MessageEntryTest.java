@@ -107,8 +107,8 @@ class MessageEntryTest {
         var parked = lab.inbox.messageInState(real.get(0).messageId(), "PARKED");
         assertThat(draft.ifRealMessageComes()).contains("parked as a conflict, because other listeners");
         assertThat(service.diagnose(parked.id()).orElseThrow().nextStep())
-                .contains("If they report the same event, discard this broadcast only if no listener still needs it.")
-                .endsWith("A retry reaches all waiting listeners, even one that has already received a copy.");
+                .contains("Same event, and no listener still needs it: discard this one.")
+                .contains("reaches all waiting listeners, even one that has already received a copy.");
 
         service.retry(service.get(parked.id()).orElseThrow().seen(), "erika");
 

@@ -1,0 +1,142 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.correlation.RivalMessages;
+import io.github.flowablepubsub.inbox.AuditEntry;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.ContestedKey;
+import io.github.flowablepubsub.store.EnteredMessages;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.Triggered;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the messages that a parked message may be a copy of, and explains the conflict by their states. */
+final class Conflict {
+
+    /** Another message, and the sentence that says what it has in common with the parked one. */
+    private record Other(InboxMessage message, String relation) {}
+
+    private Conflict() {}
+
+    /**
+     * Returns the diagnosis of a parked message that may be a copy: a conflicting duplicate, or a broadcast that found
+     * no listener after an operator had entered it. Returns null for any other message.
+     */
+    static @Nullable Diagnosis diagnose(InboxSession session, ChannelRegistry channels, InboxMessage message) {
+        RegisteredChannel channel = channels.find(message.channel()).orElse(null);
+        boolean broadcast = channel != null && channel.config().isBroadcast(message.eventKey());
+        Reason reason = Reason.named(message.reason());
+        boolean conflicting = reason == Reason.DUPLICATE_CONFLICT;
+        if (message.state() != MessageState.PARKED || !(conflicting || (broadcast && reason == Reason.NO_MATCH))) {
+            return null;
+        }
+        Set<String> events = channel == null
+                ? Collections.singleton(message.eventKey())
+                : channel.config().equivalentEvents(message.eventKey());
+        AuditEntry entry = EnteredMessages.enteredInPlaceOf(session, message, events);
+        if (!conflicting && entry == null) {
+            return null;
+        }
+        ContestedKey key = conflicting
+                ? ContestedKey.of(session, message, channels.predecessors(message.channel()))
+                : new ContestedKey(List.of(), false, true);
+        RivalMessages rivals = RivalMessages.of(session, events, message.correlationKey(), message.tenantId());
+
+        Map<Long, Other> found = new LinkedHashMap<>();
+        List<String> missing = new ArrayList<>();
+        if (key.holderGone()) {
+            missing.add("The message with the same deduplication key is no longer in the inbox.");
+        }
+        for (long row : key.rows()) {
+            String relation = entry != null && Objects.equals(entry.row(), row)
+                    ? Explanation.enteredBy(entry)
+                    : "Row " + row + " has the same deduplication key.";
+            add(found, session.operators().message(row), relation);
+        }
+        Long entered = entry == null ? null : entry.row();
+        // Once a copy has reached this correlation key, the key's other messages, such as instalments, change nothing.
+        if (broadcast || found.values().stream().noneMatch(other -> reachedSameKey(other.message(), message))) {
+            rivals.deliveredAfter(message)
+                    .ifPresent(later ->
+                            found.putIfAbsent(later.id(), new Other(later, Explanation.deliveredLater(later))));
+            InboxMessage row = entered == null ? null : session.operators().message(entered);
+            if (entry != null && !add(found, row, Explanation.enteredBy(entry))) {
+                missing.add(Explanation.enteredBy(entry) + " It is no longer in the inbox.");
+            }
+        }
+        if (found.isEmpty() && missing.isEmpty()) {
+            // The message was parked because of an entered message, which has been discarded since.
+            rivals.rows().stream()
+                    .filter(row -> row.entered() && row.state() == MessageState.DISCARDED)
+                    .findFirst()
+                    .ifPresent(row -> add(found, row, "Row " + row.id() + " was entered with this event and key."));
+        }
+
+        List<Other> relevant = found.values().stream()
+                .filter(other -> other.message().state() != MessageState.DISCARDED)
+                .toList();
+        List<Other> others = relevant.isEmpty() && missing.isEmpty() ? List.copyOf(found.values()) : relevant;
+        ConflictAdvice advice = new ConflictAdvice(
+                message, others.stream().map(Other::message).toList(), !missing.isEmpty(), key.complete(), broadcast);
+
+        List<String> cause = new ArrayList<>();
+        if (!conflicting) {
+            cause.add(Reason.cause(message.reason()));
+        }
+        cause.add(advice.summary());
+        others.forEach(other -> cause.add(other.relation()));
+        cause.addAll(missing);
+        if (!key.complete()) {
+            cause.add("Not all messages with its deduplication key can be listed. Its last error names the first.");
+        }
+        // Without the channel, it is unknown whether the event is a broadcast.
+        List<String> choices = channel == null ? List.of() : advice.choices();
+        return new Diagnosis(
+                String.join(" ", cause),
+                channel == null
+                        ? Explanation.unknownChannel(message) + " " + Reason.remedy(message.reason())
+                        : String.join(" ", choices),
+                null,
+                entered,
+                others.stream()
+                        .map(other -> other.message().id())
+                        .filter(row -> !row.equals(entered))
+                        .findFirst()
+                        .orElse(null),
+                others.stream().map(other -> copy(session, other.message())).toList(),
+                choices);
+    }
+
+    private static boolean reachedSameKey(InboxMessage other, InboxMessage message) {
+        return other.state() == MessageState.DONE
+                && Objects.equals(other.eventKey(), message.eventKey())
+                && Objects.equals(other.correlationKey(), message.correlationKey());
+    }
+
+    /** Adds a message, and returns false if its row is gone. */
+    private static boolean add(Map<Long, Other> found, @Nullable InboxMessage message, String relation) {
+        if (message != null) {
+            found.put(message.id(), new Other(message, relation));
+        }
+        return message != null;
+    }
+
+    private static Diagnosis.Copy copy(InboxSession session, InboxMessage other) {
+        List<String> instances = session.instances().triggered(List.of(other.id())).stream()
+                .flatMap(row -> Triggered.parse(row.json()).receivers().stream())
+                .map(Triggered.Receiver::instance)
+                .distinct()
+                .toList();
+        return new Diagnosis.Copy(other.id(), other.state(), other.eventKey(), other.correlationKey(), instances);
+    }
+}

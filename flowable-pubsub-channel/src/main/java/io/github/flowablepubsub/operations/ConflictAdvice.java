@@ -1,0 +1,142 @@
+package io.github.flowablepubsub.operations;
+
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Chooses the advice for a message that may be a copy. It leaves to the operator only what the inbox can't know:
+ * whether the messages report the same event, and which is right. Each choice reads "case: action".
+ *
+ * @param others the other messages. A discarded one is among them only if all are discarded
+ * @param gone whether another message has left the inbox, so that its outcome is unknown
+ * @param complete false if there may be messages besides these
+ */
+record ConflictAdvice(
+        InboxMessage message, List<InboxMessage> others, boolean gone, boolean complete, boolean broadcast) {
+
+    private static final String SEPARATE = "Separate events, such as two instalments: ";
+    private static final String RETRY = "retry this one, or edit it if it is wrong.";
+    private static final String FIRST_DISCARD = "first discard the other. Only if that succeeds, " + RETRY;
+
+    private enum Situation {
+        DELIVERED,
+        DELIVERABLE,
+        DISCARDED,
+        GONE,
+        SEVERAL
+    }
+
+    private Situation situation() {
+        if (!complete) {
+            return Situation.SEVERAL;
+        } else if (others.isEmpty()) {
+            return Situation.GONE;
+        } else if (others.get(0).state() == MessageState.DISCARDED) {
+            return Situation.DISCARDED;
+        } else if (gone || others.size() > 1) {
+            return Situation.SEVERAL;
+        }
+        return others.get(0).state() == MessageState.DONE ? Situation.DELIVERED : Situation.DELIVERABLE;
+    }
+
+    /** Returns one sentence on what became of the other message. */
+    String summary() {
+        return (broadcast ? "This broadcast" : "It") + " may be a copy of "
+                + switch (situation()) {
+                    case DELIVERED -> "another message, which was delivered.";
+                    case DELIVERABLE -> "another message, which can still be delivered.";
+                    case DISCARDED -> "another message, which was discarded.";
+                    case GONE -> "another message, whose outcome is no longer known.";
+                    case SEVERAL -> "other messages.";
+                };
+    }
+
+    List<String> choices() {
+        List<String> choices = new ArrayList<>(
+                switch (situation()) {
+                    case DELIVERED -> broadcast ? afterBroadcast() : afterDelivery();
+                    case DELIVERABLE -> whileDeliverable(others.get(0));
+                    case DISCARDED -> afterDiscard();
+                    case GONE -> afterRemoval();
+                    case SEVERAL -> amongSeveral();
+                });
+        choices.add("No " + receiver() + " should ever get this one: discard it.");
+        return choices;
+    }
+
+    private static List<String> afterDelivery() {
+        return List.of(
+                SEPARATE + "retry this one.",
+                "Same event, and the other reached the right instance: discard this one."
+                        + " Correct any wrong content in your own systems.",
+                "Same event, but the other reached the wrong instance: " + RETRY
+                        + " Undo the other in your own systems.");
+    }
+
+    private List<String> afterBroadcast() {
+        return List.of(
+                SEPARATE + "retry this one.",
+                "Same event, and no listener still needs it: discard this one.",
+                "Same event, and a listener still needs it: " + RETRY + reachesAll());
+    }
+
+    /** A published message is kept rather than an entered one, which can't be delivered once its wait has ended. */
+    private List<String> whileDeliverable(InboxMessage other) {
+        String separate = SEPARATE + "keep both, and retry this one.";
+        boolean parked = other.state() == MessageState.PARKED;
+        if (other.entered()) {
+            return List.of(separate, "Same event: " + FIRST_DISCARD);
+        } else if (message.entered()) {
+            return List.of(
+                    separate,
+                    "Same event: discard this one, which was entered. Then edit the other if it is wrong"
+                            + (parked ? ", or else retry it." : "."));
+        }
+        return List.of(
+                separate,
+                "Same event, and the other is right: discard this one" + (parked ? ", and retry the other." : "."),
+                "Same event, and the other is wrong: " + FIRST_DISCARD);
+    }
+
+    private List<String> afterDiscard() {
+        // A discarded message keeps its deduplication key, unless it was entered.
+        boolean blocksItsContent = others.stream().anyMatch(other -> !other.entered());
+        return List.of(
+                "This one is right: retry it. No other copy is left.",
+                "This one is wrong: edit and retry it."
+                        + (blocksItsContent
+                                ? " Don't make it an exact copy of the other, which would be discarded as a duplicate."
+                                : ""));
+    }
+
+    private List<String> afterRemoval() {
+        return List.of(
+                SEPARATE + "retry this one.",
+                "Same event, and your own systems show that " + rightReceivers() + " got it: discard this one.",
+                "Same event, and they show that " + (broadcast ? "a listener" : "the right instance")
+                        + " still needs it: " + RETRY + reachesAll());
+    }
+
+    private List<String> amongSeveral() {
+        return List.of(
+                "No other message reports the same event: retry this one.",
+                "Same event, and a copy reached " + rightReceivers() + ": discard this one.",
+                "Same event, and it is still needed: keep one undelivered copy, a published one if you can."
+                        + " First discard the other undelivered copies. Only if that succeeds,"
+                        + " edit the kept one if it is wrong, or else retry it if it is parked." + reachesAll());
+    }
+
+    private String reachesAll() {
+        return broadcast ? " That reaches all waiting listeners, even one that has already received a copy." : "";
+    }
+
+    private String rightReceivers() {
+        return broadcast ? "all listeners" : "the right instance";
+    }
+
+    private String receiver() {
+        return broadcast ? "listener" : "instance";
+    }
+}
