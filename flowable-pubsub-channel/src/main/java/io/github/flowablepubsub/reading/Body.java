@@ -61,6 +61,15 @@ public abstract class Body {
     /** Returns the whole body as Flowable's beans expect it: a JSON node, a document, text or bytes. */
     public abstract Object whole();
 
+    /**
+     * Returns the whole body as a value that can become a JSON list; null for an object of the application's
+     * deserializer, which is passed on as it is.
+     */
+    @Nullable
+    Value wholeAsValue() {
+        return null;
+    }
+
     /** Throws {@link UnreadableException} if the body is malformed or past a limit. */
     public void validate() {}
 

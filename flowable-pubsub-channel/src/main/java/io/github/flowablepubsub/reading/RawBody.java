@@ -18,4 +18,13 @@ final class RawBody extends Body {
     public Object whole() {
         return Decoder.textOrBytes(bytes());
     }
+
+    @Override
+    Value wholeAsValue() {
+        if (whole() instanceof String text) {
+            return Value.ofAttribute(text);
+        }
+        throw new UnreadableException("The body is not text, so it can't be an item of a JSON array. Fix the publisher,"
+                + " or remove the full-payload field from mapping.lists");
+    }
 }

@@ -66,6 +66,13 @@ class TreeBody extends Body {
     }
 
     @Override
+    final Value wholeAsValue() {
+        // Take only the kind from find(), which may decode values: a full payload stays as it was published.
+        Kind kind = Objects.requireNonNull(find(List.of(TOP)).get(TOP)).kind();
+        return new Value(kind, null, this::whole);
+    }
+
+    @Override
     Map<Location, Value> find(Collection<Location> locations) {
         Selection selection = passed != null && locations.stream().allMatch(passed::covers) ? passed : pass(locations);
         Map<Location, Selection.Slot> slots = Maps.toMap(locations, selection::want);

@@ -57,6 +57,13 @@ final class XmlBody extends Body {
     }
 
     @Override
+    @Nullable
+    Value wholeAsValue() {
+        Location root = Location.at("/*");
+        return find(List.of(root)).get(root);
+    }
+
+    @Override
     public void validate() {
         if (!valid) {
             find(List.of());

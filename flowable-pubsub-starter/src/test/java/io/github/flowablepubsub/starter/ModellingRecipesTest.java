@@ -164,27 +164,29 @@ class ModellingRecipesTest {
                 "batch.event",
                 snippet("file: orderBatch.event").replace("\"json\"", json("'json', 'isFullPayload': true"))));
         publish("orderBatch", "[{'orderId': 'A-2', 'amount': 7}, {'orderId': 'A-3', 'amount': 9}]", "DONE");
+        publish("orderBatch", "{'orderId': 'A-8', 'amount': 2}", "DONE");
+        publish("orderBatch", "'A-9, A-10'", "DONE");
 
         Lab.eventually("all batches to be handled", () -> {
             runJobs();
-            return finished("split").size() == 4
+            return finished("split").size() == 6
                     && lab.server.unacked("single-orders-sub") == 0
                     && lab.inbox
                             .rows("CHANNEL_KEY_ = 'singleOrders' and STATE_ = 'OPEN'")
                             .isEmpty();
         });
-        assertThat(booked).containsExactlyInAnyOrder("A-1 5", "A-2 7", "A-3 9");
+        assertThat(booked).containsExactlyInAnyOrder("A-1 5", "A-2 7", "A-3 9", "A-8 2");
         assertThat(finished("businessKey"))
                 .extracting(HistoricProcessInstance::getBusinessKey)
-                .containsExactlyInAnyOrder("A-1", "A-2", "A-3");
+                .containsExactlyInAnyOrder("A-1", "A-2", "A-3", "A-8");
 
         List<InboxTable.Row> parked = lab.inbox.rows("CHANNEL_KEY_ = 'singleOrders' and STATE_ <> 'DONE'");
-        assertThat(parked).extracting(InboxTable.Row::reason).hasSize(6).containsOnly("UNREADABLE");
+        assertThat(parked).extracting(InboxTable.Row::reason).hasSize(7).containsOnly("UNREADABLE");
         byte[] corrected = bytes(json("{'order': {'orderId': 'A-4', 'amount': 6}}"));
         operator.editAndRetry(
                 operator.get(parked.get(0).id()).orElseThrow().seen(), corrected, Map.of(), "erika", "typo");
         lab.done(parked.get(0));
-        assertThat(booked).hasSize(4).endsWith("A-4 6");
+        assertThat(booked).hasSize(5).endsWith("A-4 6");
     }
 
     @Test
