@@ -29,6 +29,9 @@ public final class DatabaseAdvice {
     private static final String CONNECTION_ENDED = "The connection to PostgreSQL has ended without a reason. If that"
             + " happens after a long step, the cause may be idle_in_transaction_session_timeout or a proxy's timeout";
 
+    private static final String ALREADY_CLOSED = "The database connection was already closed. If it broke, HikariCP has"
+            + " logged the cause at WARN. Otherwise check whether your code closes the engine's connection";
+
     private DatabaseAdvice() {}
 
     /**
@@ -36,8 +39,10 @@ public final class DatabaseAdvice {
      * advice. The text has no trailing period.
      */
     public static Optional<String> of(Throwable failure) {
-        if (DatabaseFailures.breaksConnection(failure)) {
+        if (DatabaseFailures.breaksDuringStatement(failure)) {
             return Optional.of(DatabaseFailures.mayBeTooLarge(failure) ? TOO_LARGE : CONNECTION_ENDED);
+        } else if (DatabaseFailures.breaksConnection(failure)) {
+            return Optional.of(ALREADY_CLOSED);
         }
         return forSqlState(failure);
     }

@@ -27,6 +27,9 @@ public final class DatabaseFailures {
      */
     private static final Set<Integer> MYSQL_BAD_VALUE = Set.of(1265, 1267, 1300, 1366, 3819, 3854, 3988);
 
+    /** The text of HikariCP's exception for a closed connection, which has neither an SQLState nor a cause. */
+    private static final String CLOSED_BY_POOL = "Connection is closed";
+
     private static final int MAX_SUMMARY = 300;
 
     private static final int MYSQL_DUPLICATE_ENTRY = 1062;
@@ -90,7 +93,7 @@ public final class DatabaseFailures {
      * blame the statement. PostgreSQL has no such limit.
      */
     static boolean mayBeTooLarge(Throwable failure) {
-        return breaksConnection(failure)
+        return breaksDuringStatement(failure)
                 && Causes.chain(failure).stream()
                         .noneMatch(link -> link.getClass().getName().startsWith("org.postgresql."));
     }
@@ -112,11 +115,32 @@ public final class DatabaseFailures {
         return Causes.chain(failure).stream().anyMatch(link -> state(link).equals(sqlState));
     }
 
-    /** Returns whether the connection broke during a statement, and not because of a session timeout. */
+    /** Returns whether the connection broke during or before a statement, without a sign of a session timeout. */
     public static boolean breaksConnection(Throwable failure) {
         if (isSessionTimeout(failure) || cannotConnect(failure)) {
             return false; // if connecting failed, no statement was sent
         }
+        return hasDriversError(failure) || isClosedByPool(failure);
+    }
+
+    /** Returns whether the connection broke during the statement that has failed. */
+    static boolean breaksDuringStatement(Throwable failure) {
+        return breaksConnection(failure) && hasDriversError(failure);
+    }
+
+    /**
+     * Returns whether HikariCP has refused a call on a connection that it had already closed. That is all that remains
+     * of a broken connection if a process step or a library has swallowed the driver's error.
+     */
+    private static boolean isClosedByPool(Throwable failure) {
+        return Causes.chain(failure).stream()
+                .anyMatch(link -> link instanceof SQLException
+                        && state(link).isEmpty()
+                        && CLOSED_BY_POOL.equals(link.getMessage()));
+    }
+
+    /** Returns whether the failure includes the error with which a driver reports the end of its connection. */
+    private static boolean hasDriversError(Throwable failure) {
         return Causes.chain(failure).stream().anyMatch(link -> {
             Throwable cause = link.getCause();
             return link instanceof SQLException

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
 import org.flowable.common.engine.api.FlowableException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,20 @@ class DatabaseFailuresTest {
                 .isFalse();
         assertThat(DatabaseFailures.isDuplicateKey(new IllegalStateException())).isFalse();
         assertThat(DatabaseFailures.kind(new IllegalStateException())).isEqualTo(FailureKind.PROCESS);
+    }
+
+    @Test
+    void aConnectionThatThePoolHasClosedIsBroken_butKeepsItsKind_andSuggestsNoPacketLimit() {
+        SQLException closed = new SQLException("Connection is closed");
+        Throwable declaredTransient = new SQLRecoverableException("x", closed);
+
+        assertThat(DatabaseFailures.breaksConnection(wrapped(closed))).isTrue();
+        assertThat(DatabaseFailures.kind(wrapped(closed))).isEqualTo(FailureKind.PROCESS);
+        assertThat(DatabaseFailures.kind(declaredTransient)).isEqualTo(FailureKind.INFRASTRUCTURE);
+        assertThat(DatabaseAdvice.of(closed).orElseThrow()).doesNotContain("max_allowed_packet");
+        assertThat(DatabaseFailures.breaksConnection(new IllegalStateException("Connection is closed")))
+                .isFalse();
+        assertThat(DatabaseFailures.breaksConnection(new SQLException("x"))).isFalse();
     }
 
     @Test
