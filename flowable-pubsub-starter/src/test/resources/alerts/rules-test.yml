@@ -114,6 +114,25 @@ tests:
         exp_samples:
           - { labels: '{job="hangs"}', value: 40 }
 
+  - name: parking an unreadable message every 10 minutes is no progress, but a failed delivery is
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_inbox_oldest_age_seconds{job="parks", state="OPEN"}', values: "1+60x39" }
+      - { series: 'flowable_pubsub_inbox_messages{job="parks", channel="a", state="OPEN"}', values: "485x39" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="parks", channel="a"}', values: "0x39" }
+      - { series: 'flowable_pubsub_messages_parked_total{job="parks", channel="a", reason="UNREADABLE"}', values: "0x9 1x9 2x9 3x9" }
+      - { series: 'flowable_pubsub_deliveries_stuck{job="parks"}', values: "0 8x38" }
+      - { series: 'flowable_pubsub_inbox_oldest_age_seconds{job="fails", state="OPEN"}', values: "1+60x39" }
+      - { series: 'flowable_pubsub_inbox_messages{job="fails", channel="b", state="OPEN"}', values: "485x39" }
+      - { series: 'flowable_pubsub_messages_correlated_total{job="fails", channel="b"}', values: "0x39" }
+      - { series: 'flowable_pubsub_messages_failures_total{job="fails", channel="b", reason="PROCESS_FAILED"}', values: "0x9 1x9 2x9 3x9" }
+      - { series: 'flowable_pubsub_deliveries_stuck{job="fails"}', values: "0 8x38" }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubRelayStalled", alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{job="parks"}', value: 1 }
+
   - name: a message that is nacked again and again alerts, and young messages or one restart do not
     interval: 1m
     input_series:
