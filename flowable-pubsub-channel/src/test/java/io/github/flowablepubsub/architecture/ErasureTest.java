@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The statements of {@code docs/erasing-data.md} remove all rows of one order, and none of another. */
 @Tag("extended")
 class ErasureTest {
+
+    private static final String PAGE = "docs/erasing-data.md";
 
     /** The tables in which each order has rows. The last one holds the text of a dead-letter job. */
     private static final List<String> TABLES = List.of(
@@ -48,12 +51,12 @@ class ErasureTest {
             assertThat(counts(lab))
                     .allSatisfy((table, count) -> assertThat(count).as(table).isGreaterThan(otherOrder.get(table)));
 
-            assertThat(otherOrder).containsAllEntriesOf(erase(lab));
+            assertThat(otherOrder).containsAllEntriesOf(erase(lab, statements()));
 
             // The node deletes the dead-letter job in the background. Erase repeatedly, because a relay worker may
             // still recreate a lane's lock row.
             await().untilAsserted(() -> {
-                erase(lab);
+                erase(lab, statements());
                 lab.inbox.sql("delete from FLW_PUBSUB_LANE where ORDER_KEY_ = '47l1'");
                 assertThat(counts(lab)).isEqualTo(otherOrder);
             });
@@ -61,17 +64,48 @@ class ErasureTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"H2", "POSTGRES", "MARIADB"})
+    void erasingAnOrderAlsoRemovesTheRowsOfItsPaddedKeys(TestDatabase kind) throws IOException, SQLException {
+        try (Lab lab = Lab.start(kind)) {
+            lab.channel("orders", "{\"deduplication\": {\"key\": \"attribute:id\"}}");
+            storeAParkedAndAWaitingMessage(lab, "47110 ");
+            Map<String, Long> otherOrder = counts(lab);
+            storeAParkedAndAWaitingMessage(lab, "4711 ");
+            correct(lab, "47l1", " 4711");
+
+            List<String> forms = lab.database.strings(ReadmeTest.snippet(PAGE, "sql: stored keys"));
+
+            await().untilAsserted(() -> {
+                erase(lab, statements());
+                for (String form : forms) {
+                    erase(
+                            lab,
+                            statements()
+                                    .replace("key 4711'", "key " + Keys.readable(form) + "'")
+                                    .replace("= '4711'", "= '" + form + "'"));
+                }
+                lab.inbox.sql("delete from FLW_PUBSUB_LANE where ORDER_KEY_ = '47l1'");
+                assertThat(counts(lab)).isEqualTo(otherOrder);
+            });
+            assertThat(lab.inbox.rows("CORRELATION_KEY_ like '47110#%'")).hasSize(2);
+        }
+    }
+
+    private static String statements() throws IOException {
+        return ReadmeTest.snippet(PAGE, "sql: erase");
+    }
+
     /**
-     * Runs the documented erasure statements in one transaction, and returns how many rows remain in each of the
+     * Runs erasure statements in one transaction, and returns how many rows remain in each of the
      * plugin's tables.
      */
-    private static Map<String, Long> erase(Lab lab) throws IOException, SQLException {
+    private static Map<String, Long> erase(Lab lab, String statements) throws SQLException {
         Map<String, Long> left = new HashMap<>();
         try (Connection connection = lab.database.source().getConnection();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
-            for (String sql :
-                    ReadmeTest.snippet("docs/erasing-data.md", "sql: erase").split(";", -1)) {
+            for (String sql : statements.split(";", -1)) {
                 statement.executeUpdate(sql);
             }
             for (String table :
