@@ -2,6 +2,7 @@ package io.github.flowablepubsub.engine;
 
 import io.github.flowablepubsub.capacity.PoolDeadlock;
 import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -31,6 +32,7 @@ final class SetupWarnings implements EngineLifecycleListener {
     private final LogLimit<String> executorWarnings = LogLimit.once();
     private final LogLimit<String> channelNotices = LogLimit.once();
     private final LogLimit<ChannelId> messageNameWarnings = LogLimit.once();
+    private final LogLimit<ChannelId> fixedEventWarnings = LogLimit.once();
 
     /**
      * The process engine's configuration; null until the engine is built. The event registry reads its channels before
@@ -69,23 +71,47 @@ final class SetupWarnings implements EngineLifecycleListener {
      */
     void checkMessageNames(ChannelRegistry inbound) {
         for (RegisteredChannel channel : inbound.consuming()) {
-            ChannelConfig config = channel.config();
-            String message =
-                    config.correlation() == null ? null : config.correlation().messageName();
-            boolean mayFilter = !config.eventFilter().isEmpty()
-                    || config.eventFilterDelegateExpression() != null
-                    || config.pipelineDelegateExpression() != null;
-            if (message != null
-                    && config.onlyEvent() == null
-                    && !mayFilter
-                    && messageNameWarnings.allows(channel.id())) {
-                log.warn(
-                        "Channel {} detects the event of each message, but delivers every event as BPMN message {}. If"
-                                + " its subscription brings several event types, replace correlation.messageName with"
-                                + " correlation.messageNames: see docs/modelling.md#bpmn-message-events",
-                        channel.id(),
-                        Texts.printable(message));
+            BpmnMessageTarget target = channel.config().correlation();
+            if (target != null) {
+                checkSingleMessageName(channel, target);
+                checkFixedEvent(channel, target);
             }
+        }
+    }
+
+    private void checkSingleMessageName(RegisteredChannel channel, BpmnMessageTarget target) {
+        ChannelConfig config = channel.config();
+        boolean mayFilter = !config.eventFilter().isEmpty()
+                || config.eventFilterDelegateExpression() != null
+                || config.pipelineDelegateExpression() != null;
+        if (target.messageName() != null
+                && config.onlyEvent() == null
+                && !mayFilter
+                && messageNameWarnings.allows(channel.id())) {
+            log.warn(
+                    "Channel {} detects the event of each message, but delivers every event as BPMN message {}. If"
+                            + " its subscription brings several event types, replace correlation.messageName with"
+                            + " correlation.messageNames: see docs/modelling.md#bpmn-message-events",
+                    channel.id(),
+                    Texts.printable(target.messageName()));
+        }
+    }
+
+    private void checkFixedEvent(RegisteredChannel channel, BpmnMessageTarget target) {
+        ChannelConfig config = channel.config();
+        boolean beanMayChangeEvent =
+                config.pipelineDelegateExpression() != null || config.eventTransformerDelegateExpression() != null;
+        if (target.messageNames().size() > 1
+                && config.onlyEvent() != null
+                && !beanMayChangeEvent
+                && fixedEventWarnings.allows(channel.id())) {
+            log.warn(
+                    "Channel {} lists several events in correlation.messageNames, but reads every message as event {},"
+                            + " because channelEventKeyDetection has a fixedValue. Remove fixedValue, which overrides"
+                            + " the other settings there, and name the place of the event type, as with \"jsonField\":"
+                            + " \"type\": see docs/modelling.md#several-messages-on-one-channel",
+                    channel.id(),
+                    Texts.printable(config.onlyEvent()));
         }
     }
 
