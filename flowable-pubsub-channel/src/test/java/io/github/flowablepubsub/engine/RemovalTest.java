@@ -162,6 +162,42 @@ class RemovalTest {
                 .forEach(events::deleteDeployment);
     }
 
+    @Test
+    @Tag("extended")
+    void aDisabledPluginDeadLettersSends_andARetryPublishesThemOnceItIsEnabled() {
+        Database database = TestDatabase.H2.create();
+        server.createTopic("invoices");
+        ProcessEngine off = engine(database, configuration -> {
+            configuration.addConfigurator(PubSubEngineConfigurator.disabled());
+            configuration.setAsyncExecutorNumberOfRetries(1);
+        });
+        try {
+            events(off)
+                    .createDeployment()
+                    .addEventDefinition("e.event", Models.event("invoiced"))
+                    .addChannelDefinition("o.channel", Models.outbound("invoices", "{}"))
+                    .deploy();
+            off.getRepositoryService()
+                    .createDeployment()
+                    .addString("p.bpmn", Models.chain("invoice", Models.sendTask("send", "invoiced", "invoices", "")))
+                    .deploy();
+            off.getRuntimeService().startProcessInstanceByKey("invoice", Map.of("auftragId", "A-1"));
+            Lab.eventually("the dead-letter job", () -> database.count("ACT_RU_DEADLETTER_JOB", "1 = 1") == 1);
+        } finally {
+            off.close();
+        }
+        assertThat(server.published("invoices")).isEmpty();
+
+        try (Node node = Node.start(
+                database, Node.settings(server.endpoint()), engine -> engine.setAsyncExecutorActivate(true))) {
+            var jobs = node.engine.getManagementService();
+            jobs.moveDeadLetterJobToExecutableJob(
+                    jobs.createDeadLetterJobQuery().singleResult().getId(), 1);
+            Lab.eventually("the end", () -> database.count("ACT_RU_EXECUTION", "1 = 1") == 0);
+        }
+        assertThat(server.published("invoices")).hasSize(1);
+    }
+
     /** With the plugin disabled, even invalid channel files deploy, and published messages stay in Pub/Sub. */
     @Test
     void aDisabledPluginCreatesNoTablesAndPullsNoMessages() {
