@@ -94,6 +94,18 @@ class OlderVersionsTest extends SharedShop {
     }
 
     @Test
+    void oldInstancesThatReadARenamedEventFieldAreReportedEvenIfTheProcessMovedToAnotherFile() {
+        start("order");
+
+        shop.deploy(NEW_EVENT);
+        shop.node.deployProcess(NEW_ORDER); // as p.bpmn20.xml instead of order.bpmn
+
+        assertThat(shop.hints())
+                .extracting(ModelFinding::ignoreEntry)
+                .containsExactly("UNKNOWN_FIELD:order/wait.amount");
+    }
+
+    @Test
     void aRenamedEventFieldIsNotReportedIfOnlyTheStartEventOfAnOlderProcessVersionReadsIt() {
         String start = waitFor("start", "paid", READS_AMOUNT).replace("intermediateCatchEvent", "startEvent");
         shop.deploy(process("order", start + Models.flow("start", "pack") + Models.userTask("pack")));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,7 @@ class PullSessionTest {
     private final PubSubServer server = PubSubServer.start();
     private final SubscriberFactory subscribers = new SubscriberFactory(Duration.ofMinutes(1));
     private final Queue<AckReplyConsumer> received = new ConcurrentLinkedQueue<>();
+    private final Queue<Boolean> markedAtCancel = new ConcurrentLinkedQueue<>();
 
     @AfterEach
     void stop() {
@@ -50,13 +52,31 @@ class PullSessionTest {
         assertNackedMessageIsLeftToOthers(PullSession::stop);
     }
 
-    private void assertNackedMessageIsLeftToOthers(Consumer<PullSession> end) throws Exception {
+    /** Other threads nack as soon as they see the mark, and Pub/Sub would redeliver to a stream that is still open. */
+    @Test
+    void aSessionIsMarkedAsAbandonedOnlyAfterItsStreamIsCancelled() throws Exception {
+        PullSession session = sessionWithMessage();
+
+        session.abandon();
+
+        assertThat(markedAtCancel).first().isEqualTo(false);
+        assertThat(session.isAbandoned()).isTrue();
+        received.remove().nack();
+        session.awaitStopped(System.nanoTime() + Duration.ofSeconds(30).toNanos());
+    }
+
+    private PullSession sessionWithMessage() throws IOException {
         server.createTopic("orders");
         server.createSubscription(SUB, "orders");
         server.publish("orders", "{}");
         PullSession session = newSession();
         session.start();
         soon().until(() -> received.size() == 1);
+        return session;
+    }
+
+    private void assertNackedMessageIsLeftToOthers(Consumer<PullSession> end) throws Exception {
+        PullSession session = sessionWithMessage();
 
         end.accept(session);
 
@@ -73,10 +93,24 @@ class PullSessionTest {
         var settings = new ConsumerSettings(1, 10, new ByteSize(1024), Duration.ofHours(1));
         var limits = FlowControlSettings.getDefaultInstance();
         return new PullSession(SUB, connection, null, session -> {
-            var interceptors = List.of(session.streams, new IgnoredCancellation());
+            var nearestToServer = new BeforeCancellation(() -> markedAtCancel.add(session.isAbandoned()));
+            var interceptors = List.of(nearestToServer, session.streams, new IgnoredCancellation());
             var source = new SubscriberFactory.Source(connection, SUB, settings, limits, interceptors, 0);
             return subscribers.build(source, List.of((message, reply) -> received.add(reply)));
         });
+    }
+
+    private record BeforeCancellation(Runnable action) implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void cancel(@Nullable String message, @Nullable Throwable cause) {
+                    action.run();
+                    super.cancel(message, cause);
+                }
+            };
+        }
     }
 
     /** Simulates a busy machine, on which the client library's thread has not got round to cancelling its stream. */
