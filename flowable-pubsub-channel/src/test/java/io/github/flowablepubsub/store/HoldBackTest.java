@@ -1,0 +1,31 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.lab.ManyRows;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Test;
+
+class HoldBackTest {
+
+    /** More than two of the pages that {@link InboxMapper#holdBack} updates. */
+    private static final int MANY = 1001;
+
+    @Test
+    void allLaterRowsOfALaneAreHeldBackEvenIfTheyFillSeveralPages() {
+        try (InboxBench bench = new InboxBench(TestDatabase.H2.create())) {
+            ChannelId channel = bench.newChannel();
+            new ManyRows(bench.database).messages(channel.key(), MANY, "ORDER_KEY_ = 'one'");
+            InboxRow head = bench.head(channel, "one");
+
+            bench.call(session -> {
+                session.inbox().holdBack(head);
+                return head;
+            });
+
+            assertThat(bench.database.count("FLW_PUBSUB_INBOX", "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK'"))
+                    .isEqualTo(MANY);
+        }
+    }
+}
