@@ -18,7 +18,7 @@ import org.springframework.util.unit.DataSize;
  * startup.
  *
  * @param enabled whether the plugin runs. If false, channels of type "pubsub" can be deployed, but nothing is consumed
- *     or delivered
+ *     or delivered. Sends fail, and their jobs are dead-lettered
  * @param projectId project of the Pub/Sub subscriptions and topics that channels name by a short name. Defaults to
  *     the first of spring.cloud.gcp.pubsub.project-id, spring.cloud.gcp.project-id, the GcpProjectIdProvider bean
  *     and the environment variable GOOGLE_CLOUD_PROJECT
@@ -186,10 +186,11 @@ public record PubSubProperties(
     /**
      * The properties {@code flowable.pubsub.relay.*}: how this node delivers stored messages.
      *
-     * @param enabled whether this node delivers stored messages; false for a node that only stores them
-     * @param threads fixed number of messages delivered at the same time, each with a database connection; 1 to 256. If
-     *     it is not set, the relay starts with 4 workers, and grows to two thirds of the connection pool while process
-     *     steps block. Any value, even 4, stops that growth
+     * @param enabled whether this node delivers stored messages; false for a node that only stores them. Such a node
+     *     does not consume channels whose policy.ack is afterCorrelation
+     * @param threads fixed number of messages delivered at the same time, each with a database connection; 1 to 256,
+     *     capped at four fifths of the connection pool. If it is not set, the relay starts with 4 workers, and grows to
+     *     two thirds of the connection pool while process steps block. Any value, even 4, stops that growth
      * @param sweepInterval polling interval for the inbox table when this node is idle; 100 ms to 1 h
      * @param stuckAfter time after which a running delivery is reported as stuck
      * @param deliveryTimeout time after which a running delivery is interrupted and counts as failed; 0 for never
