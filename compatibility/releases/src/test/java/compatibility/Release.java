@@ -27,7 +27,8 @@ enum Release {
     SCHEMA_4_LAST_WITHOUT_LOCK("4da51369"),
     SCHEMA_4_FIRST_WITH_LOCK("00ee4470"),
     SCHEMA_4_SECOND_WITH_LOCK("554415c2"),
-    LATEST("ececb9b8"),
+    SCHEMA_4_LAST_WITHOUT_MESSAGE_NAMES("ececb9b8"),
+    LATEST("f343a067"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
