@@ -65,6 +65,8 @@ public record ChannelConfig(
         @Property("Bean that does all of Flowable's inbound pipeline.") @Nullable String pipelineDelegateExpression,
         @Property("Bean that fetches bodies which messages only refer to: a ClaimCheck.") @Nullable
                 String claimCheckDelegateExpression,
+        @Property("Bean that finds the receiver of each message with your own code: a ReceiverLookup.") @Nullable
+                String receiverDelegateExpression,
         @Property("Payload field that takes the Pub/Sub message id.") @Nullable String messageIdOutputName,
         @Property("Payload field that takes the publish time, as text or as long.") @Nullable
                 String publishTimeOutputName,
@@ -272,9 +274,17 @@ public record ChannelConfig(
         return eventKey == null ? policy : policy.events().getOrDefault(Keys.indexed(eventKey), policy);
     }
 
-    /** Returns whether every matching receiver gets a message of this event. */
+    /** Returns whether the application's {@link ReceiverLookup} finds the receivers, and no event subscription does. */
+    public boolean hasLookup() {
+        return receiverDelegateExpression != null;
+    }
+
+    /**
+     * Returns whether every matching receiver gets a message of this event. False for a channel with a look-up, even if
+     * the application's defaults set a cardinality.
+     */
     public boolean isBroadcast(@Nullable String eventKey) {
-        return policy(eventKey).cardinality() == ChannelPolicy.Cardinality.ALL;
+        return !hasLookup() && policy(eventKey).cardinality() == ChannelPolicy.Cardinality.ALL;
     }
 
     /** Returns whether a payload field is filled with Pub/Sub metadata, which differs each time a message is sent. */
@@ -340,10 +350,10 @@ public record ChannelConfig(
 
     /**
      * Returns whether the channel may deliver the given event through the event registry, judging only by the channel
-     * file. False for a channel that delivers plain BPMN messages.
+     * file. False for a channel that delivers plain BPMN messages, or has a look-up.
      */
     public boolean mayBring(String eventKey) {
-        return correlation == null && mayRead(eventKey);
+        return correlation == null && !hasLookup() && mayRead(eventKey);
     }
 
     private boolean mayRead(String eventKey) {

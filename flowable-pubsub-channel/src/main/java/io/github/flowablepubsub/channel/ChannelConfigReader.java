@@ -213,6 +213,9 @@ public final class ChannelConfigReader {
                 "channelEventKeyDetection",
                 "is missing; needed: how the event key is found, here or by eventKeyAttribute or"
                         + " pipelineDelegateExpression");
+        if (config.hasLookup()) {
+            checkLookup(check, file);
+        }
         check.require(
                 config.claimCheckDelegateExpression() == null
                         || (config.eventFilterDelegateExpression() == null
@@ -236,6 +239,35 @@ public final class ChannelConfigReader {
                     .properties()
                     .forEach(event -> checkWithoutBuffer(check, "policy.events." + event.getKey(), event.getValue()));
         }
+    }
+
+    /** Refuses the options that a look-up replaces. The application's defaults for them are ignored instead. */
+    private static void checkLookup(PropertyCheck check, ObjectNode file) {
+        String beside = "has no effect beside receiverDelegateExpression, ";
+        check.require(
+                !file.has("correlation"),
+                "correlation",
+                beside + "whose bean finds the receiver; remove it, and call messageEventReceived in the delivery's"
+                        + " action");
+        check.require(
+                !file.has("claimCheckDelegateExpression"),
+                "claimCheckDelegateExpression",
+                beside + "whose bean reads the message; remove it, and fetch the content in the delivery's action");
+        Map<String, JsonNode> policies = new LinkedHashMap<>(Map.of("policy", file.path("policy")));
+        file.at("/policy/events")
+                .properties()
+                .forEach(event -> policies.put("policy.events." + event.getKey(), event.getValue()));
+        policies.forEach((path, policy) -> {
+            check.require(
+                    !policy.has("cardinality"),
+                    path + ".cardinality",
+                    beside + "whose bean chooses the receiver; remove it, and throw in the bean if too many match");
+            check.require(
+                    !policy.has("expectWithin"),
+                    path + ".expectWithin",
+                    beside + "because only the bean knows which instances wait; remove it, and put a timer on the"
+                            + " wait in the model");
+        });
     }
 
     private static void checkCorrelation(PropertyCheck check, ChannelConfig.BpmnMessageTarget target) {

@@ -41,6 +41,11 @@ final class Callers {
                 instance -> Receivers.isCase(receiver) ? ofCase(instance) : ofProcess(instance, receiver));
     }
 
+    /** Returns the id of the root instance in a process instance's call hierarchy; the given id if it has ended. */
+    String topmostOfProcess(String instance) {
+        return Objects.requireNonNullElse(ofExecution(receivers.findExecution(instance)), instance);
+    }
+
     private String ofProcess(String instance, EventSubscription receiver) {
         // The execution is null if it has ended since the search for receivers.
         ExecutionEntity waiting = receivers.waitingExecution(receiver);

@@ -83,6 +83,10 @@ public final class ManualDelivery {
     }
 
     private Route routeOfOnlyEvent(RegisteredChannel channel, Supplier<ReadResult> read) {
+        if (channel.config().hasLookup()) {
+            throw new NotReceivingException("The look-up of channel " + channel.id()
+                    + " chooses the receiver, so you can't choose one. Retry the message to offer it again");
+        }
         definitions.refresh();
         ReadResult reading;
         try {

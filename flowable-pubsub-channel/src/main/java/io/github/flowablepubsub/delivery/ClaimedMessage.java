@@ -5,6 +5,7 @@ import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Correlator;
 import io.github.flowablepubsub.correlation.LostRaceException;
+import io.github.flowablepubsub.correlation.OlderLookupFailedException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.PendingMessage;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -91,9 +92,9 @@ final class ClaimedMessage {
      */
     Optional<Outcome> outcomeWithoutSearch(InboxSession session) {
         if (row.expired()
-                && new Expiry(session, row, channel).hasExpiredWaiting(time -> correlator
-                        .queries()
-                        .hadReceiverAt(parse(session).parsed(), time))) {
+                && new Expiry(session, row, channel)
+                        .hasExpiredWaiting(time ->
+                                correlator.mayHaveHadReceiverAt(parse(session).parsed(), time))) {
             String event = String.valueOf(row.eventKey());
             return Optional.of(
                     row.reason() == Reason.NO_EVENT_DEFINITION
@@ -122,6 +123,8 @@ final class ClaimedMessage {
     /**
      * Returns whether an older waiting message has a receiver now. Also returns true if the check fails: the older
      * message then gets its own attempt, which records the error.
+     *
+     * @throws OlderGoesFirstException if the channel's look-up fails for the older message
      */
     private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
         memory.growTo(older.bodyBytes());
@@ -135,7 +138,9 @@ final class ClaimedMessage {
             Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
             Duration age = Duration.between(message.receivedAt(), row.now());
             PendingMessage pending = correlator.parseOnce(channel, olderMessage, message.waitingSince(), age);
-            return correlator.queries().reasonToWait(pending) == null;
+            return correlator.hasReceiver(pending);
+        } catch (OlderLookupFailedException e) {
+            throw new OlderGoesFirstException(older.id(), e);
         } catch (RuntimeException | LinkageError e) {
             return true;
         }
@@ -144,7 +149,7 @@ final class ClaimedMessage {
     /** Returns why the message would have to wait now, or null if it has a receiver. Runs its own transaction. */
     @Nullable
     Reason reasonToWait() {
-        return context.transactions().call(session -> correlator.queries().reasonToWait(parse(session)));
+        return context.transactions().call(session -> correlator.reasonToWait(parse(session)));
     }
 
     /**
@@ -159,7 +164,8 @@ final class ClaimedMessage {
                         : expiry.end(), // a delivered message skips the expiry queries
                 expiry.timeToLive(),
                 ThreadLocalRandom.current().nextDouble(),
-                () -> correlator.queries().diagnose(session, channel, row));
+                () -> correlator.queries().diagnose(session, channel, row),
+                () -> session.inbox().backoffRestart(row.lane()));
         RowChange change = Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
         return change.withNote(parsed == null ? null : parsed.parsed().note());
     }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
@@ -45,9 +46,16 @@ public final class Decision {
      *
      * @param jitter a random number from 0 to 1 that spreads retries
      * @param diagnosis explains why the message has no receiver; called only when its time to live has ended
+     * @param backoffRestart when a delivery last restarted the backoff of the lane's polled messages; called only for a
+     *     polled message that has waited before
      */
     public record Facts(
-            InboxRow row, OffsetDateTime expiresAt, TimeToLive timeToLive, double jitter, Supplier<String> diagnosis) {
+            InboxRow row,
+            OffsetDateTime expiresAt,
+            TimeToLive timeToLive,
+            double jitter,
+            Supplier<String> diagnosis,
+            Supplier<OffsetDateTime> backoffRestart) {
 
         OffsetDateTime now() {
             return row.now();
@@ -93,12 +101,16 @@ public final class Decision {
     private static RowChange waitOrExpire(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         OffsetDateTime expires = facts.expiresAt();
         MatchKeys awaited = outcome.awaited();
-        if (awaited == null || !expires.isAfter(facts.now())) {
+        if ((awaited == null && !outcome.polled()) || !expires.isAfter(facts.now())) {
             return expired(outcome, reason, facts, policy);
         }
-        // Also poll if the message waits for an instance to end: that wake-up can be lost, as when a node stops.
-        boolean behindInstance = awaited.configurations().contains(MatchKeys.ANY_INSTANCE);
-        OffsetDateTime next = behindInstance && nextPoll(facts).isBefore(expires) ? nextPoll(facts) : expires;
+        OffsetDateTime next = expires;
+        if (awaited == null) {
+            next = Comparators.min(nextOffer(facts, policy.retry()), expires);
+        } else if (awaited.configurations().contains(MatchKeys.ANY_INSTANCE)) {
+            // The message waits for an instance to end. That wake-up can be lost, as when a node stops.
+            next = Comparators.min(nextPoll(facts), expires);
+        }
         String error = text(outcome.detail() + note(facts));
         RowChange change = RowChange.waiting(reason, next, expires, error);
         return withAlert(change, next, facts, alarmAfter(policy)).awaiting(awaited);
@@ -142,7 +154,20 @@ public final class Decision {
     }
 
     private static OffsetDateTime nextPoll(Facts facts) {
-        return facts.now().plus(Duration.ofMillis((long) (POLL_INTERVAL.toMillis() * (1 + facts.jitter()) / 2)));
+        return facts.now().plus(withJitter(POLL_INTERVAL, facts.jitter()));
+    }
+
+    /**
+     * Returns when a polled message is offered again. The delay grows with the time that the message has waited since
+     * the last delivery in its lane. Its attempts would not do, because failures and other messages cause them too.
+     */
+    private static OffsetDateTime nextOffer(Facts facts, RetryPolicy retry) {
+        WaitTimes waiting = facts.row().waiting();
+        OffsetDateTime since = waiting == null
+                ? facts.now()
+                : Comparators.max(waiting.since(), facts.backoffRestart().get());
+        Duration delay = backoffOf(retry).delayAfter(Duration.between(since, facts.now()));
+        return facts.now().plus(withJitter(delay, facts.jitter()));
     }
 
     private static String note(Facts facts) {
@@ -171,9 +196,16 @@ public final class Decision {
      * together are not retried together.
      */
     static Duration backOff(RetryPolicy retry, int failures, double jitter) {
-        Backoff backoff = new Backoff(retry.initialDelay(), retry.multiplier(), retry.maxDelay());
-        double capped = (double) backoff.delay(failures).toMillis();
-        return Duration.ofMillis((long) (capped / 2 + capped / 2 * jitter));
+        return withJitter(backoffOf(retry).delay(failures), jitter);
+    }
+
+    private static Backoff backoffOf(RetryPolicy retry) {
+        return new Backoff(retry.initialDelay(), retry.multiplier(), retry.maxDelay());
+    }
+
+    private static Duration withJitter(Duration delay, double jitter) {
+        double millis = (double) delay.toMillis();
+        return Duration.ofMillis((long) (millis / 2 + millis / 2 * jitter));
     }
 
     private static RowChange park(Reason reason, String error) {

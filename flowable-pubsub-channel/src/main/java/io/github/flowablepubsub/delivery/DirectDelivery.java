@@ -197,7 +197,7 @@ public final class DirectDelivery {
                 return new Paused();
             } catch (InstanceBusyException e) {
                 return new Busy(e);
-            } catch (BodyReservation.NotGrantedException e) {
+            } catch (BodyReservation.NotGrantedException | OlderGoesFirstException e) {
                 return new Rejected(Reason.HELD_BACK, e.getMessage());
             } catch (RejectedException e) {
                 return new Rejected(e.reason, e.getMessage());

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.correlation.LookupMistakeException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
@@ -30,6 +31,8 @@ final class FailureOutcomes {
     static Undelivered of(Throwable failure, FailureKind kind, Phase phase, @Nullable String activity) {
         if (failure instanceof SchemaUnavailableException) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
+        } else if (failure instanceof LookupMistakeException) {
+            return Outcome.undelivered(Reason.PROCESS_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         }
         String error = describe(failure, activity);
         Optional<String> hook = HookFailedException.hookOf(failure);

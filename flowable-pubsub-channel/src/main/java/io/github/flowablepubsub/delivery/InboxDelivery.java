@@ -166,6 +166,9 @@ public final class InboxDelivery {
                         visit.mark(), session -> claimAndDeliver(session, visit, attempt, writeKeys));
             } catch (BodyReservation.NotGrantedException | InstanceBusyException e) {
                 throw e; // not a failure: the delivery is postponed
+            } catch (OlderGoesFirstException e) {
+                context.transactions().call(session -> session.inbox().open(e.olderRow));
+                return Next.AGAIN;
             } catch (RuntimeException | Error failure) {
                 if (tries < LostRaces.MAX_TRIES && prepareRetry(attempt, failure)) {
                     keysRefused |= refusesKeys(attempt, failure);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class LaneOrder {
+    private final InboxSession session;
     private final InboxMapper inbox;
     private final Lane lane;
     private final RegisteredChannel channel;
@@ -39,6 +40,7 @@ public final class LaneOrder {
     private final List<Position> barriers = new ArrayList<>();
 
     LaneOrder(InboxSession session, Lane lane, RegisteredChannel channel) {
+        this.session = session;
         this.inbox = session.inbox();
         this.lane = lane;
         this.channel = channel;
@@ -145,6 +147,23 @@ public final class LaneOrder {
         }
         Position oldest = inbox.oldest(lane, MessageState.OPEN);
         return oldest != null && oldest.id().equals(candidate.id());
+    }
+
+    /**
+     * Offers the lane's buffered messages to the channel's look-up again, and restarts their backoff, because the
+     * delivered message may have led to their receivers. On other channels, new event subscriptions wake them.
+     */
+    void delivered(InboxRow row) {
+        boolean othersWait = row.othersWaiting() != InboxRow.OthersWaiting.NONE;
+        // An open successor may be a buffered message whose backoff has just ended.
+        if (channel.config().hasLookup() && (othersWait || row.hasSuccessor())) {
+            session.restartBackoff(lane);
+            if (othersWait) {
+                oldestWaitingOfEachEvent().stream()
+                        .filter(waiting -> !waiting.heldBack())
+                        .forEach(waiting -> inbox.open(waiting.id()));
+            }
+        }
     }
 
     /**

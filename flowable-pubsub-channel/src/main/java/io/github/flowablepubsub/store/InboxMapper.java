@@ -230,6 +230,16 @@ public interface InboxMapper {
     /** Marks a row as delivered by the relay: a cheaper form of {@link #change} with {@link RowChange#delivered}. */
     int markDelivered(Seen seen, int attempts, Triggered triggered, long elapsed);
 
+    /**
+     * Records that the backoff of the lane's polled messages starts again now. Requires the lane's lock.
+     *
+     * @param elapsed the microseconds since the transaction began
+     */
+    int restartBackoff(Lane lane, long elapsed);
+
+    /** Returns the time of the last {@link #restartBackoff}, or else of the lane's creation. Requires the lane's lock. */
+    OffsetDateTime backoffRestart(@Param("lane") Lane lane);
+
     record Delivered(Long id, String messageId, @Nullable OffsetDateTime finishedAt) {}
 
     /**

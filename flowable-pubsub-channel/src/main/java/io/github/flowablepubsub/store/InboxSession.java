@@ -185,7 +185,7 @@ public final class InboxSession {
             int attempts,
             RowChange change,
             @Nullable String by) {
-        long elapsed = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
+        long elapsed = elapsedMicros();
         int updated = by == null && change.isDelivered()
                 ? inbox().markDelivered(seen, attempts, change.triggered(), elapsed)
                 : inbox().change(seen, attempts, change, by, elapsed);
@@ -219,6 +219,15 @@ public final class InboxSession {
         if (next != null) {
             inbox().open(next);
         }
+    }
+
+    /** Restarts the backoff of the lane's polled messages. Requires the lane's lock. */
+    public void restartBackoff(Lane lane) {
+        inbox().restartBackoff(lane, elapsedMicros());
+    }
+
+    private long elapsedMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
     }
 
     void notifyParkedListener(long row, boolean parked) {

@@ -364,6 +364,23 @@
         where <include refid="asSeen"/>
     </update>
 
+    <sql id="ofLane">
+        where CHANNEL_KEY_ = #{lane.channel.key} and CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
+            and ORDER_KEY_ = #{lane.orderKey}
+    </sql>
+
+    <!-- One time on the lane's row serves all its messages. Otherwise CREATED_AT_ only delays the row's removal. -->
+    <update id="restartBackoff">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_LANE
+        set CREATED_AT_ = <include refid="pubsub.statementTime"/> <include refid="ofLane"/>
+    </update>
+
+    <select id="backoffRestart" resultType="java.time.OffsetDateTime" flushCache="true">
+        <include refid="pubsub.select"/>
+            <include refid="pubsub.micros"><property name="column" value="CREATED_AT_"/></include> CREATED_AT_
+        from ${prefix}FLW_PUBSUB_LANE <include refid="ofLane"/>
+    </select>
+
     <!--
         Earlier messages with a row's event and correlation key. Reads at most 100 rows, to keep parking cheap on a busy
         key.

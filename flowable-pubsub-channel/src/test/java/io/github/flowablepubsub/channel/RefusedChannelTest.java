@@ -98,6 +98,18 @@ class RefusedChannelTest {
                 "'claimCheckDelegateExpression': '${a}', 'deserializerType': 'xml' | claimCheckDelegateExpression: needs deserializerType",
                 "'claimCheckDelegateExpression': '${a}', 'channelEventTenantIdDetection': {'jsonPointerExpression': '/t'} |"
                         + " claimCheckDelegateExpression: needs deserializerType json, and neither",
+                "'receiverDelegateExpression': '${a}', 'correlation': {'messageName': 'a', 'processDefinitionKey': 'p'} |"
+                        + " correlation: has no effect beside receiverDelegateExpression, whose bean finds the receiver; remove it",
+                "'receiverDelegateExpression': '${a}', 'claimCheckDelegateExpression': '${b}' |"
+                        + " claimCheckDelegateExpression: has no effect beside receiverDelegateExpression",
+                "'receiverDelegateExpression': '${a}', 'policy': {'cardinality': 'all'} |"
+                        + " policy.cardinality: has no effect beside receiverDelegateExpression",
+                "'receiverDelegateExpression': '${a}', 'policy': {'expectWithin': 'PT1H'} |"
+                        + " policy.expectWithin: has no effect beside receiverDelegateExpression",
+                "'receiverDelegateExpression': '${a}', 'policy': {'events': {'paid': {'cardinality': 'one'}}} |"
+                        + " policy.events.paid.cardinality: has no effect beside receiverDelegateExpression",
+                "'receiverDelegateExpression': '${a}', 'policy': {'events': {'paid': {'expectWithin': 'PT1H'}}} |"
+                        + " policy.events.paid.expectWithin: has no effect beside receiverDelegateExpression",
                 "'policy': []                                      | policy = []: must be a JSON object",
                 "'policy': {'buffer': 5}                           | policy.buffer = 5: must be a JSON object",
                 "'policy': {'deduplication': true}                 | policy.deduplication = true: must be a JSON object",

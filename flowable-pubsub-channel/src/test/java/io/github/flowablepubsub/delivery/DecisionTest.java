@@ -59,7 +59,7 @@ class DecisionTest {
             @Nullable OffsetDateTime failedSince,
             TimeToLive timeToLive) {
         OffsetDateTime expires = expiresAt == null ? NOW.plus(timeToLive.duration()) : expiresAt;
-        return new Facts(row(attempts, NOW, failedSince, null), expires, timeToLive, 1, () -> "KNOWN");
+        return new Facts(row(attempts, NOW, failedSince, null), expires, timeToLive, 1, () -> "KNOWN", () -> NOW);
     }
 
     /**

@@ -120,6 +120,8 @@ final class PathStatements {
         calls.put("unmark", () -> inbox.unmark(seen, null));
         calls.put("change", () -> inbox.change(seen, 1, waiting, null, 0));
         calls.put("markDelivered", () -> inbox.markDelivered(seen, 1, Triggered.NONE, 0));
+        calls.put("restartBackoff", () -> inbox.restartBackoff(row.lane(), 0));
+        calls.put("backoffRestart", () -> inbox.backoffRestart(row.lane()));
         calls.put("delivered", () -> inbox.delivered(row));
         calls.put("expired", () -> inbox.expired(row));
         calls.put("openFrom", () -> inbox.openFrom(row, BATCH));

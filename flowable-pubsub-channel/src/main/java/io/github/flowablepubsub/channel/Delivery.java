@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.channel;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes how to deliver a message for which a {@link ReceiverLookup} has found a receiver.
+ *
+ * <p>The action runs in the transaction that marks the message {@code DONE}, so its writes to the engine's database
+ * commit once. If the action throws, they are rolled back, and the message is retried as after a failure of the
+ * process. Flowable writes its changes at the commit, so a query in the action does not see them.
+ */
+public final class Delivery {
+
+    /** The length of Flowable's id columns. */
+    private static final int MAX_ID = 64;
+
+    private final @Nullable String processInstanceId;
+    private final Runnable action;
+
+    private Delivery(@Nullable String processInstanceId, Runnable action) {
+        this.processInstanceId = processInstanceId;
+        this.action = Objects.requireNonNull(action, "The delivery has no action");
+    }
+
+    /**
+     * Returns a delivery to a running process instance. The action runs while no other message is being delivered to
+     * that instance, and the message's row records the instance.
+     *
+     * @throws IllegalArgumentException if the id is null, blank or too long for an id
+     */
+    public static Delivery to(String processInstanceId, Runnable action) {
+        if (processInstanceId == null || processInstanceId.isBlank() || processInstanceId.length() > MAX_ID) {
+            throw new IllegalArgumentException(
+                    "Delivery.to needs the id of a process instance. Without an instance, use Delivery.of");
+        }
+        return new Delivery(processInstanceId, action);
+    }
+
+    /** Returns a delivery that needs no running instance, such as a start. It locks no instance, and records none. */
+    public static Delivery of(Runnable action) {
+        return new Delivery(null, action);
+    }
+
+    /** Returns the instance that receives the message; null for a delivery that was created by {@link #of}. */
+    public @Nullable String processInstanceId() {
+        return processInstanceId;
+    }
+
+    /** Returns the code that delivers the message. */
+    public Runnable action() {
+        return action;
+    }
+}
