@@ -202,6 +202,17 @@ class ListLimitsTest {
     }
 
     @Test
+    void aLimitedListOfFailedJobsHasTheLargestGroup_andCountsAllGroups() {
+        deadLetterJob();
+        rows.copy("ACT_RU_DEADLETTER_JOB", "1 = 1", 2, "EXCEPTION_STACK_ID_ = null");
+
+        FailedJobs failed = service.failedJobs(1);
+
+        assertThat(failed.groups()).extracting(group -> group.counts().total()).containsExactly(2L);
+        assertThat(failed.groupCount()).isEqualTo(2);
+    }
+
+    @Test
     void aLimitedListOfAGroupsJobsStillOffersAllForARetry() {
         deadLetterJob();
         deadLetterJob();

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -82,6 +83,22 @@ class OperatorLimitsTest {
 
         assertThat(bulk.operation())
                 .isEqualTo(service.audit(Long.MAX_VALUE, 1).get(0).id());
+    }
+
+    @Test
+    void eachPageOfTheAuditTrailContinuesWhereThePreviousOneEnded() {
+        for (String key : List.of("first", "second", "third")) {
+            lab.complete("orders", key, "PARKED");
+        }
+        InboxBulk bulk = service.discardAll(InboxFilter.PARKED.withChannel("orders"), 0, 3, "erika", "obsolete");
+        long operation = Objects.requireNonNull(bulk.operation());
+        List<AuditEntry> entries = service.auditOf(operation, Long.MAX_VALUE, 10);
+        assertThat(entries).hasSize(3);
+
+        assertThat(service.auditOf(operation, Long.MAX_VALUE, 2)).isEqualTo(entries.subList(0, 2));
+        assertThat(service.auditOf(operation, entries.get(1).id(), 2)).containsExactly(entries.get(2));
+        assertThat(service.audit(Long.MAX_VALUE, 2)).isEqualTo(entries.subList(0, 2));
+        assertThat(service.audit(entries.get(1).id(), 1)).containsExactly(entries.get(2));
     }
 
     @Test
