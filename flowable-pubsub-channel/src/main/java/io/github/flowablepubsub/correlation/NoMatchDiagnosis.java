@@ -45,8 +45,9 @@ final class NoMatchDiagnosis {
      * Describes the earlier deliveries and the instances that have the message's correlation key.
      *
      * @param events the message's events; empty if the message can no longer be read
+     * @param byLookup whether the channel's look-up finds the receivers, so that event subscriptions prove nothing
      */
-    String describe(InboxSession session, InboxRow message, List<EventInstance> events) {
+    String describe(InboxSession session, InboxRow message, List<EventInstance> events, boolean byLookup) {
         if (message.correlationKey() != null && message.eventKey() != null) {
             session.inbox().delivered(message).stream()
                     .limit(1)
@@ -55,7 +56,9 @@ final class NoMatchDiagnosis {
                             + ")"));
         }
         for (EventInstance event : events) {
-            findWaiting(event);
+            if (!byLookup) {
+                findWaiting(event);
+            }
             MessageKeys.correlationValues(event).values().stream()
                     .map(Object::toString)
                     .filter(value -> value.length() <= Keys.MAX_LENGTH) // a longer value can't be a business key
@@ -65,11 +68,14 @@ final class NoMatchDiagnosis {
         }
         String key = Texts.printable(String.valueOf(message.correlationKey()))
                 + (events.isEmpty() ? "" : Texts.inTenant(events.get(0).getTenantId()));
-        return known.isEmpty()
-                ? "Nothing is known of key " + key
-                        + ": no process instance has it as business key, none waits for another"
-                        + " event with it, and no message of this event was delivered with it"
-                : "Known of key " + key + ": " + String.join("; ", known);
+        if (!known.isEmpty()) {
+            return "Known of key " + key + ": " + String.join("; ", known);
+        } else if (byLookup) {
+            return "No process instance has " + key + " as business key, and no message of this event was delivered"
+                    + " with it. Only the look-up can find an instance in another way";
+        }
+        return "Nothing is known of key " + key + ": no process instance has it as business key, none waits for another"
+                + " event with it, and no message of this event was delivered with it";
     }
 
     private void findWaiting(EventInstance event) {

@@ -40,7 +40,8 @@ public final class ReceiverQueries {
                 && reader.readUnfiltered(channel, message.incoming(session)) instanceof ReadResult.Events events) {
             found = events.events();
         }
-        return new NoMatchDiagnosis(receivers).describe(session, message, found);
+        return new NoMatchDiagnosis(receivers)
+                .describe(session, message, found, channel.config().hasLookup());
     }
 
     /** Returns why a parsed message could not be delivered now; null if it could, or if only a look-up can tell. */

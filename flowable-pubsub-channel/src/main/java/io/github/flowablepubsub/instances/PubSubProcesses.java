@@ -60,12 +60,14 @@ final class PubSubProcesses {
                         || called(model).anyMatch(called -> usesChannel(called, seen)));
     }
 
+    /** A look-up may trigger any model. Assuming that it does keeps a failed step after a delivery from going unseen. */
     private boolean receives(ModelOutline model) {
         return channels.all().stream()
                 .filter(channel -> Expectation.reaches(channel, model.tenant()))
                 .map(RegisteredChannel::config)
-                .anyMatch(config ->
-                        correlatesTo(config, model) || model.events().stream().anyMatch(config::mayBring));
+                .anyMatch(config -> config.hasLookup()
+                        || correlatesTo(config, model)
+                        || model.events().stream().anyMatch(config::mayBring));
     }
 
     private static boolean correlatesTo(ChannelConfig channel, ModelOutline model) {

@@ -37,6 +37,14 @@ public record EditPreview(
      * @param fields the fields that have a value, as text
      * @param receivers up to ten matching event subscriptions; a subscription without an instance belongs to a start
      *     event
+     * @param byLookup whether the channel's look-up finds the receiver. A preview does not call the look-up, so
+     *     {@code receivers} is then empty, even if an instance waits
      */
-    public record Event(String key, Map<String, String> fields, List<Subscription> receivers) {}
+    public record Event(String key, Map<String, String> fields, List<Subscription> receivers, boolean byLookup) {
+
+        /** Creates an event of a channel without a look-up. */
+        public Event(String key, Map<String, String> fields, List<Subscription> receivers) {
+            this(key, fields, receivers, /* byLookup= */ false);
+        }
+    }
 }

@@ -146,7 +146,10 @@ public final class MessageEditor {
         }
         EnteredFor wait = EnteredFor.namedBy(read.message().messageId());
         return new EditPreview.Event(
-                event.getEventKey(), fields, receivers.matching(read.channel(), event, wait, MAX_RECEIVERS));
+                event.getEventKey(),
+                fields,
+                receivers.matching(read.channel(), event, wait, MAX_RECEIVERS),
+                read.channel().config().hasLookup());
     }
 
     /**
@@ -187,6 +190,10 @@ public final class MessageEditor {
             String messageId,
             InboxContent content,
             Function<String, RuntimeException> refusal) {
+        if (channel.config().hasLookup()) {
+            throw refusal.apply("Only the look-up of channel " + channel.id() + " knows which instances wait, so no"
+                    + " message can be entered on that channel. Have the publisher send it");
+        }
         Checked checked =
                 read(channel, content.incoming(messageId, null, session.inbox().now()), content, null, "message");
         if (!(checked instanceof Accepted entered)) {

@@ -381,6 +381,18 @@ abstract class LookupContract {
         assertThat(runtime.getVariables(instance)).isEqualTo(Map.of("amount", 1));
     }
 
+    /** The manual warns of this. */
+    @Test
+    void aQueryInTheActionDoesNotSeeTheInstanceThatTheActionHasStarted() {
+        channel(PARK_AT_ONCE);
+        inAction = message -> actions.add("found " + (waiting("A", "paid") != null));
+
+        send("placed", "A", "DONE");
+
+        assertThat(actions).containsExactly("placed A", "found false");
+        assertThat(waiting("A", "paid")).isNotNull();
+    }
+
     @Test
     void readingAnInstanceIsNoChange() {
         channel(PARK_AT_ONCE);
