@@ -11,6 +11,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -18,12 +19,31 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the property metadata that IDEs show, and the table in docs/configuration.md that is generated from the
- * metadata. If the table is out of date, the test rewrites it and fails once. Review and commit the new table.
+ * Checks the property metadata that IDEs show, and the tables in docs/configuration.md that are generated from the
+ * metadata. If a table is out of date, the test rewrites it and fails once. Review and commit the new table.
  */
 class MetadataTest {
 
     private static final String HEAD = "| property | type | default | meaning |\n|---|---|---|---|\n";
+
+    private static final List<Topic> TOPICS = List.of(
+            new Topic("general", "enabled|stop-timeout|policy|consumer"),
+            new Topic("connection", "project-id|endpoint|credentials-bean"),
+            new Topic("local", "embedded|emulator-host|auto-create"),
+            new Topic("receiving", "subscriber|max-message-memory"),
+            new Topic("relay", "relay"),
+            new Topic("retention", "retention"),
+            new Topic("console", "admin"),
+            new Topic("health", "health"),
+            new Topic("model check", "model-check"));
+
+    /** The table behind the comment {@code topic: name}; {@code groups} matches the first segment of a property. */
+    private record Topic(String name, String groups) {
+
+        boolean has(String property) {
+            return property.matches("flowable\\.pubsub\\.(" + groups + ")(\\..*)?");
+        }
+    }
 
     @Test
     void everyPropertyIsDescribedAndInTheDocumentation() throws IOException {
@@ -51,10 +71,13 @@ class MetadataTest {
         }
         Path page = Path.of("..", "docs", "configuration.md");
         String text = Files.readString(page);
-        int from = text.indexOf(HEAD) + HEAD.length();
-        String expected = text.substring(0, from)
-                + String.join("", rows.values())
-                + text.substring(text.indexOf("\n\n", from) + 1);
+        String expected = text;
+        for (Topic topic : TOPICS) {
+            List<String> names = rows.keySet().stream().filter(topic::has).toList();
+            expected = withTable(expected, topic, names.stream().map(rows::get).toList());
+            names.forEach(rows::remove);
+        }
+        assertThat(rows.keySet()).as("properties that fit none of TOPICS").isEmpty();
         if (!text.equals(expected)) {
             Files.writeString(page, expected);
         }
@@ -66,6 +89,13 @@ class MetadataTest {
         assertThat(metadata().toString())
                 .contains(
                         "flowable.pubsub.policy.buffer.time-to-live", "flowable.pubsub.consumer.max-outstanding-bytes");
+    }
+
+    private static String withTable(String page, Topic topic, List<String> rows) {
+        String head = "<!-- topic: " + topic.name() + " -->\n" + HEAD;
+        assertThat(page).contains(head);
+        int from = page.indexOf(head) + head.length();
+        return page.substring(0, from) + String.join("", rows) + page.substring(page.indexOf("\n\n", from - 1) + 1);
     }
 
     private static String typeName(String javaType) {
