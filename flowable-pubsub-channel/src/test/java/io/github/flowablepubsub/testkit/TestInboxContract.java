@@ -4,21 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.channel.Delivery;
+import io.github.flowablepubsub.channel.ReceivedMessage;
+import io.github.flowablepubsub.channel.ReceiverLookup;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.server.MessagePreview;
 import io.github.flowablepubsub.server.TestInbox;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code TestInbox.awaitIdle} and {@code TestInbox.resetWithInstances}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -38,7 +50,10 @@ abstract class TestInboxContract {
         JavaDelegate failing = execution -> {
             throw new IllegalStateException("The step fails");
         };
-        lab = Lab.start(kind, Map.of("slow", slow, "failing", failing));
+        ReceiverLookup lookup = this::findReceiveTask;
+        lab = Lab.start(kind, Map.of("slow", slow, "failing", failing, "lookup", lookup));
+        lookupChannel("signatures", "PT1H");
+        lookupChannel("eager", "PT0.001S");
         lab.channel("orders", "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}");
         lab.server.createTopic("audit");
         engine = lab.node.engine;
@@ -50,7 +65,37 @@ abstract class TestInboxContract {
                         "timer",
                         "<intermediateCatchEvent id=\"later\"><timerEventDefinition><timeDuration>PT1H</timeDuration>"
                                 + "</timerEventDefinition></intermediateCatchEvent>"))
-                .deployProcess(Models.chain("caller", "<callActivity id=\"call\" calledElement=\"timer\"/>"));
+                .deployProcess(Models.chain("caller", "<callActivity id=\"call\" calledElement=\"timer\"/>"))
+                .deployProcess(Models.chain(
+                        "signing",
+                        "<receiveTask id=\"first\"/>",
+                        ASYNC,
+                        "<receiveTask id=\"second\"/>",
+                        Models.userTask("done")));
+    }
+
+    private void lookupChannel(String key, String backoff) {
+        lab.server.createTopic(key);
+        lab.server.createSubscription(key, key);
+        String policy = "{'retry': {'initialDelay': '%1$s', 'maxDelay': '%1$s'}}".formatted(backoff);
+        String file = Models.channel(
+                key, key, policy, "{'fixedValue': 'orderCompleted'}", ", 'receiverDelegateExpression': '${lookup}'");
+        lab.node.deployEvents(Map.of(key + ".channel", file.replace('\'', '"')));
+    }
+
+    /** Finds the receive task whose id is the message's correlation key. */
+    private Optional<Delivery> findReceiveTask(ReceivedMessage message) {
+        RuntimeService runtime = lab.node.engine.getRuntimeService();
+        return Optional.ofNullable(runtime.createExecutionQuery()
+                        .activityId((String) message.fields().get("auftragId"))
+                        .singleResult())
+                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+    }
+
+    private String publishEarly(String channel, String receiveTask) {
+        String message = lab.publish(channel, Models.completion(receiveTask, 1));
+        inbox.awaitState(message, "WAITING");
+        return message;
     }
 
     private void work() {
@@ -126,6 +171,78 @@ abstract class TestInboxContract {
         now.awaitState(behindIt, "OPEN");
         now.awaitState(early, "WAITING");
         now.awaitState(broken, "PARKED");
+    }
+
+    /** The keys differ, so the first delivery does not make the plugin offer the second message. */
+    @ParameterizedTest
+    @ValueSource(strings = {"signatures", "eager"})
+    void awaitIdleOffersEarlyMessagesToTheirLookupUntilNoneIsDelivered(String channel) {
+        String second = publishEarly(channel, "second");
+        String first = publishEarly(channel, "first");
+        String unwanted = publishEarly(channel, "nobody");
+        String instance = lab.startOrder("signing", "6");
+        gate.release();
+
+        inbox.awaitIdle();
+
+        assertThat(lab.tasks(instance)).isOne();
+        inbox.withTimeout(Duration.ZERO).awaitState(first, "DONE");
+        inbox.withTimeout(Duration.ZERO).awaitState(second, "DONE");
+        assertThat(inbox.awaitOutcome(unwanted).reason()).isEqualTo("NO_MATCH");
+    }
+
+    @Test
+    void awaitIdleEndsAlthoughUnwantedMessagesAreAlwaysDue() {
+        List<String> unwanted = IntStream.range(0, 5)
+                .mapToObj(key -> lab.publish("eager", Models.completion("nobody" + key, 1)))
+                .toList();
+
+        inbox.awaitIdle();
+
+        unwanted.forEach(message -> inbox.awaitState(message, "WAITING"));
+    }
+
+    @Test
+    void awaitIdleNamesAMessageThatItsLookupHasNotSeenAgain() {
+        String message = publishEarly("signatures", "first");
+        lab.node.pubsub.stop();
+        try {
+            assertThatThrownBy(() -> inbox.withTimeout(Duration.ZERO).awaitIdle())
+                    .hasMessageContainingAll("look-up", message);
+        } finally {
+            lab.node.pubsub.start();
+        }
+    }
+
+    @Test
+    void awaitIdleIgnoresTheEarlyMessagesOfAPausedLookupChannel() {
+        String message = publishEarly("signatures", "first");
+        ChannelId channel = new ChannelId("signatures", "");
+        lab.node.pubsub.inbox().pause(channel, ChannelPause.Scope.DELIVERY, "operator", "maintenance");
+        try {
+            lab.startOrder("signing", "7");
+
+            inbox.awaitIdle();
+
+            inbox.withTimeout(Duration.ZERO).awaitState(message, "WAITING");
+        } finally {
+            lab.node.pubsub.inbox().resume(channel, "operator", null);
+        }
+    }
+
+    @Test
+    void aPreviewForALookupChannelHasNeitherAProblemNorReceivers() {
+        lab.startOrder("fails", "8");
+
+        MessagePreview preview = inbox.preview("signatures", Models.completion("8", 1), Map.of());
+
+        assertThat(preview.problem()).isNull();
+        assertThat(preview.events().get(0).receivers()).isEmpty();
+        assertThat(inbox.preview("orders", Models.completion("8", 1), Map.of())
+                        .events()
+                        .get(0)
+                        .receivers())
+                .hasSize(1);
     }
 
     @Test

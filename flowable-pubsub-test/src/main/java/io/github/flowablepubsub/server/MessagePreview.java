@@ -19,7 +19,8 @@ public record MessagePreview(
      * Describes one event that the message would produce.
      *
      * @param fields the fields that have a value, converted to their types and then written as text
-     * @param receivers up to ten matching receivers
+     * @param receivers up to ten matching receivers; always empty for a channel with
+     *     {@code receiverDelegateExpression}, because a preview does not call the look-up
      */
     public record Event(String key, Map<String, String> fields, List<Receiver> receivers) {}
 

@@ -10,13 +10,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** Finds the work that the server, the plugin or the engine will do without further input. */
-record PendingWork(PubSubServer server, DataSource database) {
+/** Finds the work that the server, the plugin or the engine will do without further input. Serves one wait. */
+record PendingWork(PubSubServer server, DataSource database, PolledMessages polled) {
 
     /**
      * How long to give the plugin to reopen a {@code WAITING} message whose new receiver the queries below can't
@@ -32,7 +33,14 @@ record PendingWork(PubSubServer server, DataSource database) {
      * @param columns the columns of each pending row that the assertion error shows
      * @param rows the SQL that follows {@code from}: the table and the condition
      */
-    private record Kind(String name, String columns, String rows) {}
+    private record Kind(String name, String columns, String rows) {
+
+        /** Leaves out the inbox rows with these ids. */
+        Kind without(Set<Long> ids) {
+            String list = ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+            return ids.isEmpty() ? this : new Kind(name, columns, rows + " and i.ID_ not in (" + list + ")");
+        }
+    }
 
     private static final String MESSAGE = "i.MESSAGE_ID_, i.CHANNEL_KEY_, i.CORRELATION_KEY_, i.STATE_, i.REASON_";
     private static final String JOB = "ID_, HANDLER_TYPE_, ELEMENT_ID_, PROCESS_INSTANCE_ID_, SCOPE_ID_";
@@ -45,11 +53,15 @@ record PendingWork(PubSubServer server, DataSource database) {
             "due messages",
             MESSAGE,
             """
-            FLW_PUBSUB_INBOX i where (i.STATE_ = 'WAITING' and i.NEXT_ATTEMPT_ <= current_timestamp(6))
+            FLW_PUBSUB_INBOX i where ((i.STATE_ = 'WAITING' and i.NEXT_ATTEMPT_ <= current_timestamp(6) and not (%s))
                 or (i.STATE_ = 'OPEN' and not exists (select 1 from FLW_PUBSUB_INBOX b
                     where b.CHANNEL_KEY_ = i.CHANNEL_KEY_ and b.CHANNEL_TENANT_ID_ = i.CHANNEL_TENANT_ID_
                         and b.ORDER_KEY_ = i.ORDER_KEY_ and b.PUBLISHED_AT_ <= i.PUBLISHED_AT_ and b.STATE_ = 'OPEN'
-                        and b.REASON_ <> 'IN_WORK' and b.NEXT_ATTEMPT_ > current_timestamp(6)))""");
+                        and b.REASON_ <> 'IN_WORK' and b.NEXT_ATTEMPT_ > current_timestamp(6))))"""
+                    .formatted(PolledMessages.IS_POLLED));
+
+    private static final Kind POLLED =
+            new Kind("waiting messages that the next sweep offers to their look-up", MESSAGE, PolledMessages.ROWS);
 
     /**
      * The {@code WAITING} messages that have a receiver now, and that another thread is about to set to {@code OPEN}. A
@@ -69,13 +81,21 @@ record PendingWork(PubSubServer server, DataSource database) {
 
     private static final Kind TIMERS = new Kind("due timer jobs", JOB, "ACT_RU_TIMER_JOB where DUEDATE_ <= ?");
 
-    private static final List<Kind> KINDS = List.of(
-            DUE,
-            WOKEN,
-            TIMERS,
-            new Kind("running jobs", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is not null"),
-            new Kind("due jobs that no async executor has acquired", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is null"),
-            new Kind("history jobs", "ID_, HANDLER_TYPE_", "ACT_RU_HISTORY_JOB"));
+    PendingWork(PubSubServer server, DataSource database) {
+        this(server, database, new PolledMessages(database));
+    }
+
+    private static List<Kind> kinds(Set<Long> ignoredRows) {
+        return List.of(
+                DUE.without(ignoredRows),
+                POLLED.without(ignoredRows),
+                WOKEN,
+                TIMERS,
+                new Kind("running jobs", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is not null"),
+                new Kind(
+                        "due jobs that no async executor has acquired", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is null"),
+                new Kind("history jobs", "ID_, HANDLER_TYPE_", "ACT_RU_HISTORY_JOB"));
+    }
 
     /**
      * Returns one line for each kind of pending work; empty if no work is pending.
@@ -83,21 +103,40 @@ record PendingWork(PubSubServer server, DataSource database) {
      * @param now the time of the engine's clock, which decides whether a timer job is due
      */
     List<String> describe(Instant now) {
-        List<String> pending = snapshot(now);
+        List<String> pending = pending(now);
         if (pending.isEmpty() && hasWaitingMessages()) {
             Polling.sleep(WAKE_UP);
-            return snapshot(now.plus(WAKE_UP));
+            return pending(now.plus(WAKE_UP));
         }
         return pending;
+    }
+
+    /** Lists all other work first. Once that has ended, lists the polled messages whose look-up has yet to answer. */
+    private List<String> pending(Instant now) {
+        polled.discover();
+        if (polled.known().isEmpty()) {
+            return snapshot(now, Set.of());
+        }
+        boolean unused = polled.startOverIfDelivered();
+        List<String> otherWork = snapshot(now, polled.known());
+        if (!otherWork.isEmpty()) {
+            polled.startOver();
+            return otherWork;
+        }
+        polled.offer();
+        List<String> unanswered = snapshot(now, polled.unwanted());
+        return unanswered.isEmpty() && polled.startOverIfDelivered()
+                ? List.of("messages keep being delivered")
+                : unanswered;
     }
 
     /**
      * Lists the work that is pending now. Work moves between the Pub/Sub server and the database, so the server counts
      * as idle only if no message was acked while the database was read.
      */
-    private List<String> snapshot(Instant now) {
+    private List<String> snapshot(Instant now, Set<Long> ignoredRows) {
         Map<String, SubscriptionStats> before = server.registry().stats();
-        List<String> inDatabase = inDatabase(Timestamp.from(now));
+        List<String> inDatabase = inDatabase(kinds(ignoredRows), Timestamp.from(now));
         List<String> inServer = new ArrayList<>();
         server.registry().stats().forEach((name, stats) -> {
             if (stats.unacked() > 0) {
@@ -114,8 +153,8 @@ record PendingWork(PubSubServer server, DataSource database) {
      * Counts the pending work in one statement, because separate statements could miss work that moves from table to
      * table.
      */
-    private List<String> inDatabase(Timestamp now) {
-        String sql = KINDS.stream()
+    private List<String> inDatabase(List<Kind> kinds, Timestamp now) {
+        String sql = kinds.stream()
                 .map(kind -> "(select count(*) from " + kind.rows() + ")")
                 .collect(Collectors.joining(", ", "select ", ""));
         try (Connection connection = database.getConnection();
@@ -123,10 +162,10 @@ record PendingWork(PubSubServer server, DataSource database) {
                 ResultSet counts = query.executeQuery()) {
             counts.next();
             List<String> lines = new ArrayList<>();
-            for (int i = 0; i < KINDS.size(); i++) {
+            for (int i = 0; i < kinds.size(); i++) {
                 long count = counts.getLong(i + 1);
                 if (count > 0) {
-                    lines.add(KINDS.get(i).name() + ": " + count + " " + examples(connection, KINDS.get(i), now));
+                    lines.add(kinds.get(i).name() + ": " + count + " " + examples(connection, kinds.get(i), now));
                 }
             }
             return lines;

@@ -84,7 +84,7 @@ public final class TestInbox {
     /**
      * Blocks until a message is {@code DONE}, {@code WAITING}, {@code PARKED} or {@code DISCARDED}, and returns that
      * outcome. If a job has yet to create the receiver, the message is {@code WAITING} only until that job has run, so
-     * call {@link #awaitIdle} first.
+     * call {@link #awaitIdle} first. Do so too for an early message of a channel with a look-up.
      *
      * @param messageId the Pub/Sub message id, as {@link PubSubServer#publish(String, String)} returns it
      * @throws AssertionError after the timeout, with the last error of a delivery that is being retried
@@ -112,6 +112,10 @@ public final class TestInbox {
      * channels. Waiting and parked messages do not count, nor do timers and retries that are due later. This method
      * therefore also returns when a process step has failed and awaits a retry.
      *
+     * <p>On a channel with {@code receiverDelegateExpression}, only the look-up can tell whether a waiting message has
+     * a receiver. This method therefore ends the backoff of such messages, and blocks until the look-up has found no
+     * receiver for each one that is left. Each round of offers takes up to one sweep interval of the relay.
+     *
      * @throws AssertionError after the timeout, with a list of the pending work
      * @throws IllegalStateException if the tables can't be read, or the thread is interrupted
      */
@@ -127,6 +131,7 @@ public final class TestInbox {
 
     /**
      * Shows how a channel would read a message, and who would receive it now. Publishes, stores and triggers nothing.
+     * Calls no look-up, and so lists no receivers for a channel with {@code receiverDelegateExpression}.
      *
      * @param channelKey the key of an inbound channel. If several tenants have a channel with this key, the channel
      *     without a tenant is used
