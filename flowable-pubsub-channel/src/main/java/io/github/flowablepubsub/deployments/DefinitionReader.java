@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.flowable.bpmn.model.BpmnModel;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
@@ -134,11 +135,10 @@ final class DefinitionReader {
                 FileKind.MODEL,
                 found.getId(),
                 Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                origin -> BpmnModels.of(
-                        origin,
-                        engine.getRepositoryService()
-                                .getBpmnModel(found.getId())
-                                .getProcessById(found.getKey())));
+                origin -> {
+                    BpmnModel file = engine.getRepositoryService().getBpmnModel(found.getId());
+                    return BpmnModels.of(origin, file.getProcessById(found.getKey()), file.getSignals());
+                });
     }
 
     private @Nullable Object cmmnEngine() {
@@ -191,6 +191,7 @@ final class DefinitionReader {
                 channels,
                 this::fallbackTenant,
                 receivedElsewhere(channels, models, listing),
+                hasAppConsumers.getAsBoolean(),
                 this::dropped);
     }
 
@@ -257,23 +258,21 @@ final class DefinitionReader {
 
     /**
      * Returns the event keys and BPMN message names that are configured in a channel and have a receiver outside the
-     * latest model versions. Such a receiver can be an instance of an older version, or the application's own event
-     * consumer.
+     * latest model versions. Such a receiver can be an instance of an older version.
      */
     private Set<String> receivedElsewhere(List<ChannelFile> channels, List<Model> models, Listing latest) {
         Supplier<List<Model>> older = Suppliers.memoize(() -> olderModelsInUse(latest.versions()));
         Set<String> received = new HashSet<>();
         for (ChannelFile channel : channels) {
-            if (channel instanceof ChannelFile.Inbound inbound) {
+            if (channel instanceof ChannelFile.Inbound inbound
+                    && !inbound.config().hasLookup()) {
                 ChannelConfig.BpmnMessageTarget target = inbound.config().correlation();
                 boolean plain = target != null;
                 Stream<String> names =
                         target == null ? Stream.ofNullable(inbound.config().onlyEvent()) : target.messages().stream();
-                names.filter(name -> hasAppConsumers.getAsBoolean()
-                                || (models.stream().noneMatch(model -> model.mayReceive(name, plain))
-                                        && (isSubscribed(name, plain)
-                                                || older.get().stream()
-                                                        .anyMatch(model -> model.mayReceive(name, plain)))))
+                names.filter(name -> models.stream().noneMatch(model -> model.mayReceive(name, plain))
+                                && (isSubscribed(name, plain)
+                                        || older.get().stream().anyMatch(model -> model.mayReceive(name, plain))))
                         .forEach(received::add);
             }
         }

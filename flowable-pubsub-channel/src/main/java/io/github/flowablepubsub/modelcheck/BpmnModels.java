@@ -7,6 +7,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.Receiver.Role;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.flowable.bpmn.model.MessageEventDefinition;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.ReceiveTask;
 import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.bpmn.model.Signal;
 import org.flowable.bpmn.model.StartEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +35,18 @@ public final class BpmnModels {
 
     private BpmnModels() {}
 
+    /** Builds the model check's view of a process, in which a signal is known only by the reference to it. */
+    public static Model of(Origin origin, Process process) {
+        return of(origin, process, List.of());
+    }
+
     /**
      * Builds the model check's view of a process. Expects a deployed process, in which Flowable has replaced references
      * to BPMN messages with the message names.
+     *
+     * @param signals the signals that the process's file declares
      */
-    public static Model of(Origin origin, Process process) {
+    public static Model of(Origin origin, Process process, Collection<Signal> signals) {
         Map<FlowNode, Receiver> receivers = new LinkedHashMap<>();
         List<Sender> senders = new ArrayList<>();
         List<IgnoredSetting> ignored = new ArrayList<>();
@@ -59,7 +68,8 @@ public final class BpmnModels {
                 senders,
                 BpmnRivals.find(process, nodes, receivers),
                 RequestLoops.withReusedKey(receivers),
-                ignored);
+                ignored,
+                ApiTrigger.find(origin.key(), nodes, signals));
     }
 
     private static @Nullable Receiver receiver(FlowNode node) {

@@ -45,7 +45,7 @@ public final class CmmnModels {
             senders.add(send.sender(task.getId(), task.getEventType(), send.inParameters()));
             ignored.addAll(IgnoredSettings.ofSendTask(task.getId(), task.getEventType(), send));
         }
-        return new Model(origin, true, receivers, senders, rivals(model), List.of(), ignored);
+        return new Model(origin, true, receivers, senders, rivals(model), List.of(), ignored, List.of());
     }
 
     private static Receiver receiver(GenericEventListener listener) {

@@ -6,15 +6,23 @@ import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks that each event that an inbound channel delivers has an event definition and a receiver. */
+/**
+ * Checks that each event that an inbound channel delivers has an event definition and a receiver. A channel with a
+ * look-up needs no receiver in a model.
+ */
 record DeliveryRules(Deployed deployed, Inbound channel) {
 
     private static final String MESSAGE_NAMES = "correlation.messageNames";
+
+    /** How many elements a finding names as its possible cause. */
+    private static final int MAX_NAMED = 5;
 
     Stream<Problem> check() {
         if (channel.isDecidedByBean() || channel.config().policy().parking().onArrival()) {
@@ -32,7 +40,9 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
         } else if (target != null) {
             return Stream.concat(listedEvents(target), plainMessages(target));
         }
-        return channel.onlyEvent() == null ? Stream.empty() : noReceiver(Objects.requireNonNull(event));
+        return channel.onlyEvent() == null || channel.config().hasLookup()
+                ? Stream.empty()
+                : noReceiver(Objects.requireNonNull(event));
     }
 
     /**
@@ -70,10 +80,9 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
         if (deployed.isReceivedElsewhere(event) || models().anyMatch(model -> model.mayReceive(event, false))) {
             return Stream.empty();
         }
-        return Stream.of(problem(
-                        Code.NO_RECEIVER,
+        return Stream.of(unreceived(
+                        channel.origin().key(),
                         "No deployed process or case receives event " + event + ".",
-                        undelivered(),
                         "Deploy the model that receives it, correct that model's eventType, or undeploy the channel.")
                 .until(FileKind.MODEL));
     }
@@ -98,35 +107,71 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
                 .flatMap(process -> process.receivers().stream())
                 .filter(Receiver::plainMessage)
                 .toList();
-        return target.messages().stream().flatMap(name -> plainMessage(target, name, messages));
+        return target.messages().stream().flatMap(name -> plainMessage(target, name, named, messages));
     }
 
-    private Stream<Problem> plainMessage(BpmnMessageTarget target, String name, List<Receiver> messages) {
+    private Stream<Problem> plainMessage(
+            BpmnMessageTarget target, String name, List<Model> processes, List<Receiver> messages) {
         List<Receiver> receivers = messages.stream()
                 .filter(receiver -> receiver.mayReceive(name, true))
                 .toList();
         if (receivers.isEmpty()) {
             return deployed.isReceivedElsewhere(name)
                     ? Stream.empty()
-                    : Stream.of(unknownMessage(target, name, messages));
+                    : Stream.of(unknownMessage(target, name, processes, messages));
         }
         return channel.knownEventsOf(target, name).stream()
                 .flatMap(event -> deployed.events(channel, event).stream())
                 .flatMap(definition -> oneParameter(definition, target, receivers));
     }
 
-    private Problem unknownMessage(BpmnMessageTarget target, String name, List<Receiver> messages) {
+    private Problem unknownMessage(
+            BpmnMessageTarget target, String name, List<Model> processes, List<Receiver> messages) {
         Optional<String> entry =
                 target.listedEvents(name).stream().findFirst().map(event -> MESSAGE_NAMES + "." + event);
-        return channel.origin()
-                .problem(
-                        Code.NO_RECEIVER,
-                        entry.orElse(channel.origin().key()),
-                        "Process " + target.processDefinitionKey() + " receives no BPMN message " + name + ".",
-                        undelivered(),
-                        didYouMean(name, messages.stream().map(Receiver::name).toList()) + "Set "
-                                + entry.orElse("correlation.messageName") + " to the message's name, not its id."
-                                + otherProcess(name));
+        return unreceived(
+                entry.orElse(channel.origin().key()),
+                "Process " + target.processDefinitionKey() + " receives no BPMN message " + name + ".",
+                fixOfUnknownMessage(entry.orElse("correlation.messageName"), name, processes, messages));
+    }
+
+    /** Advises what the name points to: an element that takes no message, or another message. Otherwise names both. */
+    private String fixOfUnknownMessage(String option, String name, List<Model> processes, List<Receiver> messages) {
+        List<ApiTrigger> all = processes.stream()
+                .flatMap(process -> process.apiTriggers().stream())
+                .toList();
+        List<ApiTrigger> named =
+                all.stream().filter(trigger -> trigger.names().contains(name)).toList();
+        String similar = didYouMean(name, messages.stream().map(Receiver::name).toList());
+        String elsewhere = otherProcess(name);
+        String rename = "Set " + option + " to the message's name, not its id.";
+        if (!named.isEmpty()) {
+            return similar + needsLookup(named) + elsewhere;
+        } else if (all.isEmpty() || !similar.isEmpty() || !elsewhere.isEmpty()) {
+            return similar + rename + elsewhere;
+        }
+        return messages.isEmpty() ? needsLookup(all) : rename + " " + needsLookup(all);
+    }
+
+    private static String needsLookup(List<ApiTrigger> triggers) {
+        return triggers.stream()
+                .map(ApiTrigger::description)
+                .distinct()
+                .limit(MAX_NAMED)
+                .collect(Collectors.joining(
+                        " or ",
+                        "The message may be meant for ",
+                        ", which no BPMN message triggers. If so, replace correlation with receiverDelegateExpression;"
+                                + " see docs/migration.md#keep-your-listener."));
+    }
+
+    /** Reports that no model receives the messages. That is only a hint if an event consumer may handle them. */
+    private Problem unreceived(String element, String problem, String fix) {
+        if (!deployed.hasAppConsumers()) {
+            return channel.origin().problem(Code.NO_RECEIVER, element, problem, undelivered(), fix);
+        }
+        String consequence = "Unless an event consumer of the app handles them, messages " + fate();
+        return channel.origin().problem(Severity.HINT, Code.NO_RECEIVER, element, problem, consequence, fix);
     }
 
     private String otherProcess(String message) {
@@ -164,9 +209,13 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
     }
 
     private String undelivered() {
+        return "Messages " + fate();
+    }
+
+    private String fate() {
         return channel.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION
-                ? "Messages are nacked and redelivered until they expire."
-                : "Messages wait until they expire.";
+                ? "are nacked and redelivered until they expire."
+                : "wait until they expire.";
     }
 
     private Problem problem(Code code, String problem, String consequence, String fix) {

@@ -27,6 +27,7 @@ public final class Deployed {
     private final Map<String, List<EventFile>> events;
     private final BinaryOperator<String> fallback;
     private final Set<String> receivedElsewhere;
+    private final boolean hasAppConsumers;
     private final Supplier<Set<Origin>> dropped;
     private final Set<String> systemEvents;
 
@@ -35,8 +36,8 @@ public final class Deployed {
      *
      * @param fallback given a tenant and a definition's key, returns the tenant whose definition is used if the given
      *     tenant has none; the same tenant if there is no fallback
-     * @param receivedElsewhere the events that an older version's instance may receive, or that the application's own
-     *     code consumes
+     * @param receivedElsewhere the events that an older version's instance may receive
+     * @param hasAppConsumers whether the application's own code consumes events
      * @param dropped returns the models that were removed from the latest version of their file; called only if a rule
      *     needs them
      */
@@ -46,12 +47,14 @@ public final class Deployed {
             List<ChannelFile> channels,
             BinaryOperator<String> fallback,
             Set<String> receivedElsewhere,
+            boolean hasAppConsumers,
             Supplier<Set<Origin>> dropped) {
         this.models = List.copyOf(models);
         this.channels = List.copyOf(channels);
         this.events = events.stream().collect(Collectors.groupingBy(EventFile::key, TreeMap::new, Collectors.toList()));
         this.fallback = fallback;
         this.receivedElsewhere = Set.copyOf(receivedElsewhere);
+        this.hasAppConsumers = hasAppConsumers;
         this.dropped = Suppliers.memoize(dropped::get);
         this.systemEvents = models.stream()
                 .flatMap(model -> model.senders().stream())
@@ -70,6 +73,10 @@ public final class Deployed {
 
     boolean isReceivedElsewhere(String eventKey) {
         return receivedElsewhere.contains(eventKey);
+    }
+
+    boolean hasAppConsumers() {
+        return hasAppConsumers;
     }
 
     /** Returns whether the process or case was removed from the latest version of its file. */
@@ -165,18 +172,33 @@ public final class Deployed {
 
     /**
      * Returns the events that a channel is expected to produce: its single fixed event, or else the events that any
-     * model receives from the channel.
+     * model or the channel's look-up receives from the channel.
      */
     public List<EventFile> expectedEvents(Inbound channel) {
         String only = channel.onlyEvent();
         return only != null
                 ? events(channel, only)
                 : events(channel).stream()
-                        .filter(event -> channel.listsMessageFor(event.key())
-                                || models.stream()
-                                        .anyMatch(model -> model.mayReceive(event.key(), false)
-                                                && sources(event.key(), model).contains(channel)))
+                        .filter(event -> isExpected(channel, event.key()))
                         .toList();
+    }
+
+    private boolean isExpected(Inbound channel, String eventKey) {
+        if (channel.config().hasLookup()) {
+            // No file tells which events the bean takes, but an event that nothing else uses was defined for it.
+            return channel.names(eventKey) || !isUsed(eventKey);
+        }
+        return channel.listsMessageFor(eventKey)
+                || models.stream()
+                        .anyMatch(model -> model.mayReceive(eventKey, false)
+                                && sources(eventKey, model).contains(channel));
+    }
+
+    /** Returns whether any model or inbound channel names the event. */
+    private boolean isUsed(String eventKey) {
+        return channels(Inbound.class).anyMatch(channel -> channel.names(eventKey))
+                || channels(ChannelFile.Other.class).anyMatch(other -> eventKey.equals(other.fixedEvent()))
+                || models.stream().anyMatch(model -> model.namesEvent(eventKey));
     }
 
     /**
@@ -232,7 +254,9 @@ public final class Deployed {
     /** Returns whether another type of channel, a bean or a model's own send task may produce the event. */
     boolean mayComeFromElsewhere(String eventKey, Model model) {
         return systemEvents.contains(eventKey)
-                || inboundFor(model).anyMatch(Inbound::isDecidedByBean)
+                || inboundFor(model)
+                        .anyMatch(channel ->
+                                channel.isDecidedByBean() && !channel.config().hasLookup())
                 || otherInboundFor(model)
                         .anyMatch(other -> other.fixedEvent() == null || eventKey.equals(other.fixedEvent()));
     }

@@ -20,7 +20,8 @@ public record Model(
         List<Sender> senders,
         List<Rivals> rivals,
         List<Receiver> repeatedRequests,
-        List<IgnoredSetting> ignoredSettings) {
+        List<IgnoredSetting> ignoredSettings,
+        List<ApiTrigger> apiTriggers) {
 
     String tenantId() {
         return origin.tenantId();
@@ -40,7 +41,7 @@ public record Model(
                 .map(plainMessage ->
                         new Receiver("", Receiver.Role.WAITS, "${unknown}", plainMessage, Map.of(), List.of()))
                 .toList();
-        return new Model(origin, false, anything, List.of(), List.of(), List.of(), List.of());
+        return new Model(origin, false, anything, List.of(), List.of(), List.of(), List.of(), List.of());
     }
 
     /** Returns the keys of the events that start this model. */
@@ -49,6 +50,13 @@ public record Model(
                 .filter(receiver -> receiver.role().startsByItself() && receiver.receivesFixedEvent())
                 .map(Receiver::name)
                 .toList();
+    }
+
+    /** Returns whether an element receives or sends the event by its literal key. */
+    boolean namesEvent(String eventKey) {
+        return receivers.stream()
+                        .anyMatch(receiver -> receiver.receivesFixedEvent() && eventKey.equals(receiver.name()))
+                || senders.stream().anyMatch(sender -> eventKey.equals(sender.eventType()));
     }
 
     /** Returns whether an element receives this event or BPMN message, or may do so because it uses an expression. */

@@ -53,16 +53,20 @@ record ReceiverRules(Deployed deployed, Model model) {
 
     /**
      * Checks a receiver whose event is undefined and comes from no known channel. Reports the event if its name
-     * resembles a Pub/Sub event, or if an instance would wait for it and all inbound channels are Pub/Sub channels. A
-     * start event that has no channel yet is harmless.
+     * resembles a Pub/Sub event, or if an instance would wait for it and all inbound channels are Pub/Sub channels
+     * without a look-up, which may trigger any element. A start event that has no channel yet is harmless.
      */
     private Stream<Problem> ofNoChannel(Receiver receiver) {
         boolean onlyPubSub = deployed.inboundFor(model).findAny().isPresent()
                 && deployed.otherInboundFor(model).findAny().isEmpty();
+        boolean waitsForever = onlyPubSub
+                && receiver.role().waits()
+                && deployed.inboundFor(model)
+                        .noneMatch(channel -> channel.config().hasLookup());
         boolean likePubSubEvent = NearMiss.closest(receiver.name(), knownEvents())
                 .filter(meant -> !deployed.sources(meant, model).isEmpty())
                 .isPresent();
-        boolean reported = ((onlyPubSub && receiver.role().waits()) || likePubSubEvent)
+        boolean reported = (waitsForever || likePubSubEvent)
                 && !deployed.mayComeFromElsewhere(receiver.name(), model)
                 && deployed.inboundFor(model).allMatch(channel -> deployed.events(channel, receiver.name())
                         .isEmpty());

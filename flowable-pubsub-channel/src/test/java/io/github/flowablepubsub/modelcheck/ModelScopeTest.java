@@ -129,7 +129,7 @@ class ModelScopeTest {
     }
 
     @Test
-    void noMissingReceiverIsReportedIfTheApplicationRegistersItsOwnEventConsumer() {
+    void aMissingReceiverIsNoErrorIfTheApplicationRegistersItsOwnEventConsumer() {
         EventRegistryEventConsumer consumer = new EventRegistryEventConsumer() {
             @Override
             public EventRegistryProcessingInfo eventReceived(EventRegistryEvent event) {

@@ -22,6 +22,9 @@ import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
  */
 public final class Shop implements AutoCloseable {
 
+    /** The key of an event consumer that {@link #hints} counts as the application's own. */
+    static final String OWN_CONSUMER = "own";
+
     private final PubSubServer server = PubSubServer.start();
     public final Database database = TestDatabase.H2.create();
     public final Node node;
@@ -98,7 +101,7 @@ public final class Shop implements AutoCloseable {
         ModelCheck check = new ModelCheck(
                 configuration(),
                 registry(),
-                () -> false,
+                () -> registry().getEventRegistryEventConsumers().containsKey(OWN_CONSUMER),
                 ModelCheckMode.WARN,
                 IgnoredFindings.NONE,
                 InstantSource.system());
