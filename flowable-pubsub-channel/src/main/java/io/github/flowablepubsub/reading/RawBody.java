@@ -22,7 +22,7 @@ final class RawBody extends Body {
     @Override
     Value wholeAsValue() {
         if (whole() instanceof String text) {
-            return Value.ofAttribute(text);
+            return text.isBlank() ? new Value(Kind.ARRAY, null, FlowableJson::array) : Value.ofAttribute(text);
         }
         throw new UnreadableException("The body is not text, so it can't be an item of a JSON array. Fix the publisher,"
                 + " or remove the full-payload field from mapping.lists");
