@@ -29,8 +29,8 @@ public final class DatabaseAdvice {
     private static final String CONNECTION_ENDED = "The connection to PostgreSQL has ended without a reason. If that"
             + " happens after a long step, the cause may be idle_in_transaction_session_timeout or a proxy's timeout";
 
-    private static final String ALREADY_CLOSED = "The database connection was already closed. If it broke, HikariCP has"
-            + " logged the cause at WARN. Otherwise check whether your code closes the engine's connection";
+    private static final String ALREADY_CLOSED = "A database connection was already closed. If it broke, HikariCP has"
+            + " logged the cause at WARN. Otherwise check whether your code closes a connection that is still in use";
 
     private DatabaseAdvice() {}
 
