@@ -6,7 +6,9 @@ import java.util.Set;
 import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
 import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.task.Comment;
 import org.flowable.eventsubscription.api.EventSubscription;
+import org.flowable.identitylink.api.IdentityLinkInfo;
 import org.flowable.job.api.JobInfo;
 import org.flowable.variable.api.delegate.VariableScope;
 import org.flowable.variable.api.persistence.entity.VariableInstance;
@@ -40,6 +42,8 @@ record EntityChanges(Set<Change> changes) {
         return entity instanceof VariableScope
                 || entity instanceof VariableInstance
                 || entity instanceof EventSubscription
+                || entity instanceof IdentityLinkInfo
+                || entity instanceof Comment
                 || entity instanceof JobInfo;
     }
 }

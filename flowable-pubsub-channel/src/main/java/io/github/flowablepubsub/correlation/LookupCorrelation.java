@@ -13,9 +13,11 @@ import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ final class LookupCorrelation implements Correlation {
         ReceiverLookup lookup = bean(message.channel());
         EntityChanges before = EntityChanges.ofCurrentCommand();
         List<Delivery> deliveries = new ArrayList<>();
+        Set<String> instances = new HashSet<>();
         for (EventInstance event : events) {
             Optional<Delivery> found = lookup.find(new OfferedMessage(event, message.incoming()));
             if (!EntityChanges.ofCurrentCommand().equals(before)) {
@@ -73,6 +76,13 @@ final class LookupCorrelation implements Correlation {
                         + " returned null. Return Optional.empty() if the message is early");
             } else if (found.isEmpty()) {
                 return List.of();
+            }
+            String instance = found.get().processInstanceId();
+            if (instance != null && !instances.add(instance)) {
+                // Both look-ups saw the instance before either action, so the second action may skip a wait.
+                throw new LookupMistakeException("The look-up " + name(message.channel())
+                        + " found the same instance for two events of one message. Publish the events one by one, or"
+                        + " handle them as one event");
             }
             deliveries.add(found.get());
         }
@@ -100,7 +110,6 @@ final class LookupCorrelation implements Correlation {
         return deliveries.stream()
                 .map(Delivery::processInstanceId)
                 .filter(Objects::nonNull)
-                .distinct()
                 .toList();
     }
 

@@ -168,7 +168,7 @@ public final class InboxDelivery {
                 throw e; // not a failure: the delivery is postponed
             } catch (OlderGoesFirstException e) {
                 context.transactions().call(session -> session.inbox().open(e.olderRow));
-                return Next.AGAIN;
+                return Next.in(LOCK_RETRY_DELAY); // not at once: the look-up may fail only when asked in this way
             } catch (RuntimeException | Error failure) {
                 if (tries < LostRaces.MAX_TRIES && prepareRetry(attempt, failure)) {
                     keysRefused |= refusesKeys(attempt, failure);

@@ -175,7 +175,7 @@ public final class RunningDeliveries {
             }
             try {
                 return process.get();
-            } catch (InstanceBusyException e) {
+            } catch (InstanceBusyException | OlderGoesFirstException e) {
                 cancelTimeout();
                 throw e;
             } finally {
@@ -192,7 +192,10 @@ public final class RunningDeliveries {
             timeoutFrom = System.nanoTime();
         }
 
-        /** Cancels a timeout that has fired while the delivery waited for a busy instance. No process step has run. */
+        /**
+         * Cancels a timeout that has fired while the delivery waited for a busy instance, or for the look-up of an older
+         * message. No process step has run.
+         */
         private synchronized void cancelTimeout() {
             inProcess = false;
             if (timedOut) {

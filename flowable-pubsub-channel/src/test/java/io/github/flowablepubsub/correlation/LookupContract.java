@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.PipelineBeans;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
@@ -67,7 +68,8 @@ abstract class LookupContract {
     LookupContract(TestDatabase kind) {
         ReceiverLookup lookup = this::find;
         ReceiverLookup careless = message -> null;
-        lab = Lab.start(kind, Map.of("lookup", lookup, "careless", careless, "text", "no look-up"));
+        var split = new PipelineBeans.Split();
+        lab = Lab.start(kind, Map.of("lookup", lookup, "careless", careless, "text", "no look-up", "split", split));
         runtime = lab.node.engine.getRuntimeService();
         List.of("placed", "paid", "shipped", "cancelled")
                 .forEach(event -> lab.node.deployEvents(Map.of(event + ".event", Models.event(event))));
@@ -356,7 +358,9 @@ abstract class LookupContract {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "trigger", "new variable", "changed variable", "business key", "delete"})
+    @ValueSource(
+            strings = {"start", "trigger", "new variable", "changed variable", "business key", "identity link", "delete"
+            })
     void aLookupThatChangesAnInstanceFails_andIsRolledBack(String change) {
         channel(PARK_AT_ONCE);
         String instance = start("A");
@@ -368,6 +372,7 @@ abstract class LookupContract {
                 case "new variable" -> runtime.setVariable(instance, "other", 2);
                 case "changed variable" -> runtime.setVariable(instance, "amount", 2);
                 case "business key" -> runtime.updateBusinessKey(instance, "B");
+                case "identity link" -> runtime.addUserIdentityLink(instance, "erika", "participant");
                 default -> runtime.deleteProcessInstance(instance, "cancelled");
             }
         };
@@ -424,7 +429,7 @@ abstract class LookupContract {
             })
     void aMissingOrWrongBeanFailsTheDelivery_andARetryDeliversOnceTheChannelIsFixed(String beanAndError) {
         String[] expected = beanAndError.split(": ", 2);
-        channel(PARK_AT_ONCE, expected[0]);
+        channel(PARK_AT_ONCE, expected[0], "");
 
         Row parked = send("placed", "A", "PARKED");
 
@@ -434,6 +439,26 @@ abstract class LookupContract {
         lab.node.pubsub.inbox().retry(stored(parked).seen(), "operator");
         lab.done(parked);
         assertThat(actions).containsExactly("placed A");
+    }
+
+    @Test
+    void theEventsOfOneMessageAreDeliveredAllOrNone_andNeverTwoToOneInstance() {
+        channel(PARK_AT_ONCE, "lookup", ", 'eventTransformerDelegateExpression': '${split}'");
+        start("A");
+        start("B");
+
+        sendEvents("paid:B,paid:not-started", "WAITING");
+        Row twice = sendEvents("paid:A,paid:A", "PARKED");
+        assertThat(twice.error()).contains("the same instance for two events");
+        assertThat(actions).isEmpty();
+
+        sendEvents("paid:A,paid:B", "DONE");
+        assertThat(actions).containsExactly("paid A", "paid B");
+    }
+
+    private Row sendEvents(String events, String state) {
+        String body = "{\"type\": \"paid\", \"auftragId\": \"batch\", \"text\": \"%s\"}".formatted(events);
+        return lab.inbox.messageInState(lab.publish(name, body), state);
     }
 
     @Test
@@ -481,16 +506,16 @@ abstract class LookupContract {
     }
 
     private void channel(String policy) {
-        channel(policy, "lookup");
+        channel(policy, "lookup", "");
     }
 
-    private void channel(String policy, String bean) {
+    private void channel(String policy, String bean, String more) {
         String file = Models.channel(
                 name,
                 name,
                 "{" + policy + "}",
                 "{'jsonField': 'type'}",
-                ", 'receiverDelegateExpression': '${" + bean + "}'");
+                ", 'receiverDelegateExpression': '${" + bean + "}'" + more);
         channelDeployments.add(lab.node
                 .events()
                 .createDeployment()
