@@ -17,6 +17,7 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
+import io.github.flowablepubsub.store.InstanceMapper.WaitCursor;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,11 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     @Override
     public Waits waiting(Waits.Filter filter, @Nullable String after, int limit) {
+        WaitCursor cursor = after == null ? null : WaitQuery.cursor(after);
         if (filter.overdue() && !WaitQuery.anyLimit(channels)) {
             return WaitQuery.NONE;
         }
-        return transactions.call(session -> new WaitQuery(session, channels, null, filter).page(after, limit));
+        return transactions.call(session -> new WaitQuery(session, channels, null, filter).page(cursor, limit));
     }
 
     @Override

@@ -94,8 +94,7 @@ final class WaitQuery {
     }
 
     /** Returns a page of waits, longest first, with the totals of all pages. */
-    Waits page(@Nullable String after, int limit) {
-        WaitCursor cursor = after == null ? null : cursor(after);
+    Waits page(@Nullable WaitCursor cursor, int limit) {
         List<Expectation> matching = matching();
         if (matching.isEmpty()) {
             return new Waits(Map.of(), List.of(), 0, 0, byActivity(), null);
@@ -302,7 +301,8 @@ final class WaitQuery {
         return since.getEpochSecond() + "." + since.getNano() + "_" + last.id();
     }
 
-    private static WaitCursor cursor(String text) {
+    /** Parses a cursor. Call it outside a transaction, which would wrap the refusal in another exception. */
+    static WaitCursor cursor(String text) {
         Matcher parts = CURSOR.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(

@@ -262,6 +262,42 @@ class InboxEndpointTest {
     }
 
     @Test
+    void everyRouteRefusesAnInvalidCursor_andNamesTheParameter() {
+        try (ConfigurableApplicationContext app = run(EXPOSED)) {
+            for (String route : List.of("/instances/waiting", "/instances/overdue")) {
+                for (String cursor : List.of("3", "x", "1.2_", "-1.0_a", "999999999999.0_a")) {
+                    assertRefused(http(app, route + "?after=" + cursor, null), "after is " + cursor + ", allowed: ");
+                }
+                assertThat(http(app, route + "?after=99999999999.999999999_%00", null)
+                                .statusCode())
+                        .isEqualTo(200);
+            }
+            String bulk = "{\"actor\": \"erika\", \"why\": \"test\", \"channel\": \"*\", \"%s\": \"%s\"}";
+            for (String cursor : List.of("x", "1.5", "99999999999999999999")) {
+                String refusal = " is " + cursor + ", allowed: a whole number";
+                assertRefused(http(app, "?after=" + cursor, null), "after" + refusal);
+                assertRefused(http(app, "/audit/entries?before=" + cursor, null), "before" + refusal);
+                assertRefused(http(app, "/audit/operations?before=" + cursor, null), "before" + refusal);
+                assertRefused(http(app, "/retry", bulk.formatted("after", cursor)), "after" + refusal);
+                assertRefused(http(app, "/discard", bulk.formatted("before", cursor)), "before" + refusal);
+            }
+            for (long extreme : List.of(Long.MIN_VALUE, -1L, Long.MAX_VALUE)) {
+                for (String read : List.of(
+                        "?after=", "?newest=true&after=", "/audit/entries?before=", "/audit/operations?before=")) {
+                    assertThat(http(app, read + extreme, null).statusCode())
+                            .as(read + extreme)
+                            .isEqualTo(200);
+                }
+                assertThat(http(app, "/retry", bulk.formatted("after", extreme)).statusCode())
+                        .isEqualTo(200);
+                assertThat(http(app, "/discard", bulk.formatted("before", extreme))
+                                .statusCode())
+                        .isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
     void anInvalidRequestIsAClientError() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             InboxMessage message = parked(app, 1).get(0);
