@@ -84,7 +84,6 @@ class ConsoleTest extends ConsoleFixture {
                 .contains(tokens)
                 .contains("at Warten auf Abschluss since", "Several tokens or instances wait");
         isAccessible();
-        browser.picture("console-message", 1000);
 
         browser.enter("Deliver to this one: execution " + tokens.get(1));
         browser.textWith("Deliver the message auftragAbgeschlossen for " + ORDER + "\\?.*" + tokens.get(1));

@@ -248,6 +248,6 @@ class FailedStepTest extends ConsoleFixture {
 
     private Object badges() {
         return Objects.requireNonNull(browser.run("return [...document.querySelectorAll('.overlay-badge')]"
-                + ".map(each => each.dataset.bpmnId + ': ' + each.textContent.trim()).sort()"));
+                + ".map(each => each.dataset.bpmnId.replace('id-', '') + ': ' + each.textContent.trim()).sort()"));
     }
 }

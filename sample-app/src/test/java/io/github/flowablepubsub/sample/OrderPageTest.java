@@ -3,6 +3,7 @@ package io.github.flowablepubsub.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
@@ -177,13 +178,15 @@ class OrderPageTest extends ConsoleFixture {
     }
 
     private List<String> shapes(String selector) {
-        return all("figure:first-of-type g" + selector, "each.dataset.bpmnId").stream()
+        return all("figure:first-of-type g" + selector, "each.dataset.bpmnId.replace('id-', '')").stream()
                 .distinct()
                 .toList();
     }
 
     private List<String> badges() {
-        return all("figure:first-of-type .overlay-badge", "each.dataset.bpmnId + ': ' + each.textContent.trim()");
+        return all(
+                "figure:first-of-type .overlay-badge",
+                "each.dataset.bpmnId.replace('id-', '') + ': ' + each.textContent.trim()");
     }
 
     private String call(String request) {
@@ -218,7 +221,7 @@ class OrderPageTest extends ConsoleFixture {
         String outlines = "figure:first-of-type :is(.FAILED, .OVERDUE, .WAITING) > :is(rect, ellipse):first-child";
         assertThat(all(outlines, "getComputedStyle(each).stroke")).hasSize(3).doesNotHaveDuplicates();
         assertThat(all(outlines, "getComputedStyle(each).strokeDasharray")).doesNotHaveDuplicates();
-        assertThat(String.join(" ", all("[data-bpmn-id=reserve]:not(.overlay-badge) text", "each.textContent")))
+        assertThat(String.join(" ", all("[data-bpmn-id=id-reserve]:not(.overlay-badge) text", "each.textContent")))
                 .isEqualTo("Reserve the stock in the warehouse");
 
         assertThat(all("[aria-label='Waiting now'] tbody th", "each.textContent"))
@@ -249,14 +252,14 @@ class OrderPageTest extends ConsoleFixture {
     }
 
     private double width(String shape) {
-        return Double.parseDouble(all("[data-bpmn-id=" + shape + "] > rect", "each.getBoundingClientRect().width")
+        return Double.parseDouble(all("[data-bpmn-id=id-" + shape + "] > rect", "each.getBoundingClientRect().width")
                 .get(0));
     }
 
     private boolean isInView(String shape) {
         return Boolean.TRUE.equals(browser.run(
                 """
-                const shape = document.querySelector('[data-bpmn-id=%s]');
+                const shape = document.querySelector('[data-bpmn-id=id-%s]');
                 const [inner, outer] = [shape, shape.closest('.canvas')].map(each => each.getBoundingClientRect());
                 return inner.left >= outer.left && inner.right <= outer.right;
                 """
@@ -364,11 +367,55 @@ class OrderPageTest extends ConsoleFixture {
                 .contains("Failing " + MARKUP + " in " + MARKUP, "Called at " + MARKUP + ": " + MARKUP);
         for (String label : List.of("ship", "paid", "cancellation", "pool", "needed-shipped")) {
             assertThat(String.join(
-                            "", all("[data-bpmn-id=" + label + "]:not(.overlay-badge) text", "each.textContent")))
+                            "", all("[data-bpmn-id=id-" + label + "]:not(.overlay-badge) text", "each.textContent")))
                     .isEqualToIgnoringWhitespace(MARKUP);
         }
         assertThat(browser.run("return window.hacked ?? document.querySelector('img, foreignObject')"))
                 .isNull();
+    }
+
+    @Test
+    void thePageOfAnAmbiguousMessageShowsBothTokensInTheDiagram() throws IOException {
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("dispatch.bpmn20.xml", model("dispatch"))
+                .deploy();
+        app.getBean(RuntimeService.class).startProcessInstanceByKey("dispatch", Map.of("orderId", "SO-1021"));
+        publish("carrierBooked", "SO-1021");
+        InboxFilter parked = InboxFilter.PARKED.withCorrelationKey("SO-1021");
+        long row = soon().until(() -> inbox.find(parked, 0, 1).messages(), found -> !found.isEmpty())
+                .get(0)
+                .id();
+
+        browser.open(page + "#/" + row);
+        drawn("Several tokens or instances wait.*Deliver to this one.*Deliver to this one.*Timeline");
+
+        assertThat(badges()).containsExactly("booked: 2 waiting");
+        browser.picture("console-message", 1000);
+    }
+
+    /** The library reads some ids as numbers or booleans, and keeps its shapes in a plain JavaScript object. */
+    @Test
+    void anElementKeepsItsLabelAndColour_whateverItsId() throws IOException {
+        Map<String, String> ids =
+                Map.of("paid", "e2", "reserve", "true", "ship", "constructor", "placed", "E10", "fork-paid", "false");
+        outOfStock.add("SO-1020");
+        startVariant("SO-1020", model -> {
+            String renamed = model;
+            for (var id : ids.entrySet()) {
+                renamed = renamed.replace('"' + id.getKey() + '"', '"' + id.getValue() + '"');
+            }
+            return renamed;
+        });
+        awaitOrder("SO-1020", order -> hasSent(order) && hasJob(order, FailedJob.State.FAILING));
+
+        open("SO-1020");
+
+        assertThat(badges()).containsExactlyInAnyOrder("e2: 1 overdue", "true: 1 failed", "constructor: 1 waiting");
+        assertThat(shapes(".OVERDUE")).containsExactly("e2");
+        assertThat(shapes(".taken")).contains("E10", "false");
+        assertThat(String.join(" ", all("figure:first-of-type .canvas text", "each.textContent")))
+                .contains("Payment received", "Ship the parcel", "Order placed");
     }
 
     @Test

@@ -16,6 +16,15 @@ const BADGES = { FAILED: "#c01c28", OVERDUE: "#8f5700", WAITING: "#1a5fb4" };
 
 const INTERRUPTED = "#5a6067";
 
+/** Begins each id in the drawing. The library would read "e2" as a number, and "constructor" as an id that is taken. */
+const ID_PREFIX = "id-";
+const ID_ATTRIBUTE = / (?:id|default|bpmnElement|\w+Ref)="/g;
+
+/** @param {string} id in the model */
+const cellId = (id) => ID_PREFIX + id;
+/** @param {string} id in the drawing */
+const modelId = (id) => id.slice(ID_PREFIX.length);
+
 const ruler = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
 ruler.font = `${FONT_SIZE}px Arial, Helvetica, sans-serif`;
 
@@ -34,30 +43,32 @@ export async function drawBpmn(container, progress, { badge, open }) {
   graph.setEnabled(false);
   graph.autoScroll = false; // or dragging enlarges the canvas
   usePlainLabels(graph, new Map(Object.entries(progress.names)));
-  viewer.load(progress.bpmn ?? "");
+  viewer.load((progress.bpmn ?? "").replace(ID_ATTRIBUTE, "$&" + ID_PREFIX));
 
   /** @param {string[]} ids */
-  const drawn = (ids) => ids.filter((id) => graph.getModel().getCell(id));
+  const drawn = (ids) => ids.filter((id) => graph.getModel().getCell(cellId(id)));
+  /** @type {(ids: string[], name: string) => void} */
+  const mark = (ids, name) => elements.addCssClasses(drawn(ids).map(cellId), name);
   const urgency = Object.keys(BADGES);
   const tokens = progress.tokens.filter(({ shape }) => shape).toSorted((a, b) => urgency.indexOf(a.state) - urgency.indexOf(b.state));
   const calls = new Map(progress.calls.map(({ activity, instance }) => [activity, instance]));
   /** @type {(shape: string, text: string, color: string) => void} */
   const addBadge = (shape, text, color) =>
-    elements.addOverlays(shape, { position: "top-center", label: `\u00a0${text}\u00a0`, style: { font: { color: "#ffffff", size: 13 }, fill: { color }, stroke: { color, width: 3 } } });
+    elements.addOverlays(cellId(shape), { position: "top-center", label: `\u00a0${text}\u00a0`, style: { font: { color: "#ffffff", size: 13 }, fill: { color }, stroke: { color, width: 3 } } });
   graph.batchUpdate(() => {
-    elements.addCssClasses(drawn([...progress.path, ...progress.flows]), "taken");
-    elements.addCssClasses(drawn([...calls.keys()]), "link");
+    mark([...progress.path, ...progress.flows], "taken");
+    mark([...calls.keys()], "link");
     for (const [shape, some] of Map.groupBy(tokens, (token) => token.shape ?? "")) {
-      elements.addCssClasses([shape], some[0].state);
+      mark([shape], some[0].state);
       addBadge(shape, badge(some), BADGES[some[0].state]);
     }
     for (const shape of drawn(progress.interrupted).filter((id) => !tokens.some((token) => token.shape === id))) {
-      elements.addCssClasses([shape], "interrupted");
+      mark([shape], "interrupted");
       addBadge(shape, "interrupted", INTERRUPTED);
     }
   });
   container.addEventListener("click", ({ target }) => {
-    const called = calls.get(/** @type {Element} */ (target).closest("[data-bpmn-id]")?.getAttribute("data-bpmn-id") ?? "");
+    const called = calls.get(modelId(/** @type {Element} */ (target).closest("[data-bpmn-id]")?.getAttribute("data-bpmn-id") ?? ""));
     if (called) {
       open(called);
     }
@@ -86,7 +97,7 @@ function usePlainLabels(graph, names) {
   Object.assign(graph.getStylesheet().getDefaultVertexStyle(), { fontSize: FONT_SIZE, verticalAlign: "top" });
   Object.assign(graph.getStylesheet().getDefaultEdgeStyle(), { fontSize: FONT_SIZE });
   graph.getLabel = (cell) => {
-    const name = names.get(cell.id);
+    const name = names.get(modelId(cell.id));
     if (!name) {
       return "";
     }
@@ -147,7 +158,7 @@ function navigate(container, graph, focus) {
   const fitting = () => Math.min(1, container.clientWidth / size().width);
   const showFocus = () => {
     scaleTo(Math.max(READABLE_SCALE, fitting()));
-    const shape = focus && view.getState(graph.getModel().getCell(focus));
+    const shape = focus && view.getState(graph.getModel().getCell(cellId(focus)));
     if (shape) {
       container.scrollTo(shape.getCenterX() - container.clientWidth / 2, shape.getCenterY() - container.clientHeight / 2);
     }
