@@ -18,7 +18,8 @@ record ConflictAdvice(
 
     private static final String SEPARATE = "Separate events, such as two instalments: ";
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
-    private static final String FIRST_DISCARD = "first discard the other. Only if that succeeds, " + RETRY;
+    private static final String FIRST_DISCARD =
+            "first discard the other (not this one). Only if that succeeds, " + RETRY;
 
     private enum Situation {
         DELIVERED,
@@ -120,12 +121,15 @@ record ConflictAdvice(
     }
 
     private List<String> amongSeveral() {
-        return List.of(
-                "No other message reports the same event: retry this one.",
-                "Same event, and a copy reached " + rightReceivers() + ": discard this one.",
-                "Same event, and it is still needed: keep one undelivered copy, a published one if you can."
-                        + " First discard the other undelivered copies. Only if that succeeds,"
-                        + " edit the kept one if it is wrong, or else retry it if it is parked." + reachesAll());
+        List<String> choices = new ArrayList<>(List.of("No other message reports the same event: retry this one."));
+        if (gone || !complete || others.stream().anyMatch(other -> other.state() == MessageState.DONE)) {
+            choices.add("Same event, and a copy reached " + rightReceivers() + ": discard this one."
+                    + " Also discard the other undelivered copies.");
+        }
+        choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can."
+                + " First discard the other undelivered copies. Only if that succeeds,"
+                + " edit the kept one if it is wrong, or else retry it if it is parked." + reachesAll());
+        return choices;
     }
 
     private String reachesAll() {

@@ -336,11 +336,27 @@ class ConflictAdviceTest {
         long third = publish(channel, order, "third", "PARKED");
 
         assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(first, second);
+        assertThat(diagnosis(third).nextStep()).doesNotContain("a copy reached");
         follow(third, "Same event, and it is still needed");
         startReceivers(channel, "next-" + order);
 
         assertThat(Stream.of(first, second).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
         assertBooked(channel, "third");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void noCopyIsLeftWaiting_ifOneOfThreeWasDelivered(ChannelId channel) {
+        startReceivers(channel, order);
+        long first = publish(channel, "next-" + order, "first", "WAITING");
+        act("retry this one", publish(channel, order, "second", "PARKED"));
+        long third = publish(channel, order, "third", "PARKED");
+
+        follow(third, "Same event, and a copy reached");
+        startReceivers(channel, "next-" + order);
+
+        assertThat(Stream.of(first, third).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
+        assertBooked(channel, "second");
     }
 
     @Test
@@ -472,7 +488,10 @@ class ConflictAdviceTest {
                 .toList();
         assertThat(choices).as("%s in: %s", situation, diagnosis.nextStep()).hasSize(1);
         String action = choices.get(0).substring(choices.get(0).indexOf(':'));
-        List<Long> others = diagnosis.copies().stream().map(Diagnosis.Copy::row).toList();
+        List<Long> others = diagnosis.copies().stream()
+                .filter(copy -> !action.contains("undelivered") || copy.state() != MessageState.DONE)
+                .map(Diagnosis.Copy::row)
+                .toList();
         Matcher step = STEP.matcher(action);
         while (step.find()) {
             String words = step.group().toLowerCase(Locale.ROOT);
