@@ -38,8 +38,9 @@ type BulkResult = { done: number; others: number; examples?: { id: number }[]; o
 type LastError = { summary: string; details?: string; detailsHidden: boolean };
 type MessageContent = { payload?: string; payloadIsBase64?: boolean; attributes?: string };
 type Receiver = { instance?: string; businessKey?: string; activity?: string; activityName?: string; since?: string };
+type Copy = { row: number; state: string; event?: string; correlationKey?: string; instances: string[] };
 type MessageDetails = Message & MessageContent & {
-  diagnosis: { cause: string; nextStep: string; blockedBy?: number; enteredInstead?: number; mayRepeat?: number };
+  diagnosis: { cause: string; nextStep: string; blockedBy?: number; enteredInstead?: number; mayRepeat?: number; copies: Copy[]; choices: string[] };
   candidates?: (Receiver & { receiver: string })[];
   cleared: boolean;
   original?: MessageContent;
@@ -76,7 +77,7 @@ type AuditOperation = { first: AuditEntry; entries: number; channels: string[] }
 type AuditEntry = ChannelKey & {
   id: number; at: string; actor?: string; action: string; why?: string; detail?: string; row?: number; messageId?: string; correlationKey?: string; instance?: string;
 };
-type Position = { activity: string; name?: string; kind: "USER_TASK" | "TIMER" | "CALL" | "JOIN" | "OTHER"; due?: string };
+type Position = { activity: string; name?: string; kind: "USER_TASK" | "TIMER" | "CALL" | "JOIN" | "OTHER"; due?: string; gateway?: string };
 type Instance = {
   id: string; name: string; businessKey?: string; correlationKey?: string; caller?: string; started?: string; ended?: string;
   activityNames: Record<string, string>; status: "RUNNING" | "SUSPENDED" | "ENDED" | "TERMINATED" | "CANCELLED"; tenant: string; positions: Position[];

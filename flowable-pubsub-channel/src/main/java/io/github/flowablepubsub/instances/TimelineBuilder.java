@@ -25,10 +25,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
 import org.flowable.bpmn.model.CallActivity;
+import org.flowable.bpmn.model.EventGateway;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Gateway;
 import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.bpmn.model.SequenceFlow;
 import org.flowable.bpmn.model.SubProcess;
 import org.flowable.bpmn.model.UserTask;
 import org.jspecify.annotations.Nullable;
@@ -216,7 +218,8 @@ final class TimelineBuilder {
                         row.activity(),
                         definitions.activityName(instance.definition(), row.activity()),
                         kind,
-                        row.due()));
+                        row.due(),
+                        eventGatewayBefore(element)));
                 boolean isStep = kind != Timeline.Position.Kind.CALL
                         && kind != Timeline.Position.Kind.JOIN
                         && !(element instanceof SendEventServiceTask)
@@ -227,6 +230,17 @@ final class TimelineBuilder {
             }
         }
         return positions;
+    }
+
+    private static @Nullable String eventGatewayBefore(@Nullable FlowElement element) {
+        if (!(element instanceof FlowNode node)) {
+            return null;
+        }
+        return node.getIncomingFlows().stream()
+                .filter(flow -> flow.getSourceFlowElement() instanceof EventGateway)
+                .map(SequenceFlow::getSourceRef)
+                .findFirst()
+                .orElse(null);
     }
 
     private static Timeline.Position.Kind kind(@Nullable FlowElement element, ProgressMapper.PositionRow row) {

@@ -72,8 +72,16 @@ public record Timeline(
      *
      * @param name the activity's name in the model; null if it has none
      * @param due when the activity's timer fires; null unless the kind is {@code TIMER}
+     * @param gateway id of the event gateway that leads to the activity; null if none does. Only one of the positions
+     *     behind a gateway continues
      */
-    public record Position(String activity, @Nullable String name, Kind kind, @Nullable Instant due) {
+    public record Position(
+            String activity, @Nullable String name, Kind kind, @Nullable Instant due, @Nullable String gateway) {
+
+        /** Creates a position that no event gateway leads to. */
+        public Position(String activity, @Nullable String name, Kind kind, @Nullable Instant due) {
+            this(activity, name, kind, due, null);
+        }
 
         /** What a token waits for at its position. */
         public enum Kind {

@@ -246,7 +246,9 @@ class IncidentTest extends ConsoleFixture {
         long late = assess("CLM-4001", MessageState.WAITING).id();
         assertThat(diagnosis("CLM-4001"))
                 .startsWith("The message damageAssessed came after the end of this instance.")
+                .contains("such as a refund")
                 .doesNotContain("buffered");
+        assertThat(texts("main .main")).as("no action is recommended").isEmpty();
         browser.wholePictures("order-late");
         press("Discard the message");
         browser.type(By.name("why"), "withdrawn\n");

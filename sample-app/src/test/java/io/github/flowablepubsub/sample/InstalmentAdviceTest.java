@@ -79,6 +79,15 @@ class InstalmentAdviceTest extends ConsoleFixture {
                 <sequenceFlow sourceRef="awaitParcel" targetRef="join"/>
                 <sequenceFlow sourceRef="join" targetRef="bill"/>
               </process>
+              <process id="choice" name="Checkout">
+                <startEvent id="checkout"/>
+                <eventBasedGateway id="outcome"/>
+                <intermediateCatchEvent id="whenPaid">%1$s</intermediateCatchEvent>
+                <intermediateCatchEvent id="whenShipped">%2$s</intermediateCatchEvent>
+                <sequenceFlow sourceRef="checkout" targetRef="outcome"/>
+                <sequenceFlow sourceRef="outcome" targetRef="whenPaid"/>
+                <sequenceFlow sourceRef="outcome" targetRef="whenShipped"/>
+              </process>
               <process id="application" name="Application">
                 <startEvent id="applied"/>
                 <userTask id="approve" name="Approve"/>
@@ -217,6 +226,29 @@ class InstalmentAdviceTest extends ConsoleFixture {
         assertThat(message(publish("paid", "{'id': 'C-3', 'amount': 'x'}", MessageState.PARKED)))
                 .doesNotContain(LATER);
         assertThat(texts("main .main")).containsExactly("Edit and retry");
+    }
+
+    @Test
+    void noMessageIsRecommendedForAnOverdueInstanceAtAnEventGateway() throws IOException {
+        begin("choice", "G-1");
+
+        order("G-1");
+
+        assertThat(texts(".diagnosis").get(0)).containsPattern("only one of .*(paid or shipped|shipped or paid)");
+        assertThat(texts(".diagnosis button"))
+                .containsExactlyInAnyOrder("Enter the message paid", "Enter the message shipped");
+        assertThat(texts("main .main")).isEmpty();
+        browser.wholePictures("order-gateway");
+    }
+
+    @Test
+    void waitsOnParallelBranchesAreNoAlternatives() throws IOException {
+        complete(begin("forkedTwice", "G-2"), "repeated");
+
+        order("G-2");
+
+        assertThat(texts(".diagnosis").get(0)).doesNotContain("only one of");
+        assertThat(texts(".diagnosis button")).singleElement().asString().startsWith("Enter the message");
     }
 
     @Test

@@ -2,6 +2,7 @@
 import { advisedAction } from "./advice.js";
 import { get, query, session } from "./api.js";
 import { missedMessage, otherLink, unfinishedMessages } from "./arrivals.js";
+import { showChoices, showCopies } from "./conflict.js";
 import { editMessage } from "./edit.js";
 import { keyText } from "./keys.js";
 import { orderOf, showOrder } from "./order.js";
@@ -55,9 +56,11 @@ function followDelivery(view, shown) {
  */
 function showMessage(message, timeline, order) {
   const other = otherLink(message);
+  const { copies, choices } = message.diagnosis;
+  const compared = copies.length > 0 || choices.length > 0;
   const unfinished = ["PARKED", "WAITING", "OPEN"].includes(message.state);
   // Otherwise the error repeats what the page shows, or distracts from the other message.
-  const errorIsCause = !other && (unfinished || message.reason === "FILTERED") && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK", "SUBSCRIPTION_GONE"].includes(message.reason ?? "");
+  const errorIsCause = !other && copies.length === 0 && (unfinished || message.reason === "FILTERED") && !["AMBIGUOUS", "NO_MATCH", "HELD_BACK", "SUBSCRIPTION_GONE"].includes(message.reason ?? "");
   return [
     el("h2", {}, keyText(message.correlationKey ?? "Message without a key")),
     el("p", {}, badge(message.state, message.reason), message.reason && [" ", code(message.reason)], el("span", { class: "quiet" }, ` on ${message.channel}, `, el("span", { class: "whole" }, `${message.entered ? "entered" : "received"} ${ago(message.receivedAt)}`))),
@@ -65,7 +68,7 @@ function showMessage(message, timeline, order) {
       "div",
       { class: `diagnosis ${message.state}` },
       showCause(message, timeline),
-      other && el("p", {}, other),
+      compared ? [showCopies(message), showChoices(choices)] : other && el("p", {}, other),
       unfinished && session.mayWrite && showButtons(message),
       message.retryableFiltered && session.mayWrite && el("p", { class: "actions" }, el("button", { click: () => act("retry", message) }, "Retry")),
       message.lastError && showError(message.lastError, errorIsCause),
@@ -85,11 +88,11 @@ function showMessage(message, timeline, order) {
  * @param {Promise<Timeline>} timeline
  */
 function showCause(message, timeline) {
-  const { cause, nextStep, blockedBy } = message.diagnosis;
+  const { cause, nextStep, blockedBy, choices } = message.diagnosis;
   /** @type {(verdict: Verdict) => Content} */
   const show = ({ why, next }) => [el("p", { class: "title" }, why), el("p", {}, next)];
   const [first, ...details] = cause.split(/(?<=\.) (?=\p{L})/u);
-  const next = [sentence([...details, nextStep].join(" ")), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]];
+  const next = [sentence((choices.length > 0 ? details : [...details, nextStep]).join(" ")), blockedBy !== undefined && [" ", el("a", { href: "#/" + blockedBy }, "Open it")]];
   const target = el("div", {}, show({ why: sentence(first), next }));
   /** @param {Timeline} found */
   const correct = (found) => {
@@ -141,6 +144,7 @@ function showCandidates(message) {
       {},
       session.mayWrite && el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
       el("p", {}, instance && orderLink(instance, businessKey ?? message.correlationKey), activityName && [" at ", el("b", {}, activityName)], since && [" since ", time(since)]),
+      message.diagnosis.copies.some(({ instances }) => instances.includes(instance ?? "")) && el("p", { class: "trouble" }, "Has received the other message."),
       el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
     );
   });
