@@ -87,7 +87,7 @@ final class Application implements JavaDelegate, StoreHook {
         return Set.copyOf(overlappingKeys);
     }
 
-    /** Returns when the process step last threw for this message, or {@code Instant.MIN} if it never did. */
+    /** Returns when the process step or look-up last threw for this message, or {@code Instant.MIN} if neither did. */
     Instant lastFailure(String messageId) {
         return lastFailure.getOrDefault(messageId, Instant.MIN);
     }
@@ -128,10 +128,7 @@ final class Application implements JavaDelegate, StoreHook {
             DeliveryLedger.write(entry);
             Armed armed = faults.get(entry.label());
             if (armed != null && delaysThenFails(armed)) {
-                lastFailure.put(entry.messageId(), Instant.now());
-                throw new IllegalStateException(
-                        "The step fails for " + entry.label(),
-                        armed.message().fault() == Fault.STEP_TIMES_OUT ? timeout() : null);
+                throw failure("The step", entry.messageId(), armed);
             }
             lastReturn.put(entry.messageId(), Instant.now());
         } catch (InterruptedException e) {
@@ -140,6 +137,24 @@ final class Application implements JavaDelegate, StoreHook {
             keysInStep.remove(entry.key());
             instancesInStep.remove(execution.getProcessInstanceId());
         }
+    }
+
+    /** Lets the look-up fail instead of the process step, for half of the messages that keep failing. */
+    void lookUp(String messageId, String label) {
+        Armed armed = faults.get(label);
+        if (armed != null
+                && armed.message().fault().keepsFailingStep()
+                && armed.isActive()
+                && label.hashCode() % 2 == 0) {
+            throw failure("The look-up", messageId, armed);
+        }
+    }
+
+    private IllegalStateException failure(String code, String messageId, Armed armed) {
+        lastFailure.put(messageId, Instant.now());
+        return new IllegalStateException(
+                code + " fails for " + armed.message().name(),
+                armed.message().fault() == Fault.STEP_TIMES_OUT ? timeout() : null);
     }
 
     private static SQLException timeout() {

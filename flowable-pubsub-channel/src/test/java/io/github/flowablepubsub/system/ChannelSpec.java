@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param expires whether the time to live is so short that messages expire during the test
  * @param givesUp whether retries end so soon that a failing message is parked during the test
  * @param tenants whether the channel reads a tenant from each message; see {@link Tenants}
- * @param bpmnMessages whether the channel delivers plain BPMN messages, to the process of {@link MessageModel}
  */
 record ChannelSpec(
         String key,
@@ -34,7 +33,7 @@ record ChannelSpec(
         boolean discardsExpired,
         boolean givesUp,
         boolean tenants,
-        boolean bpmnMessages) {
+        Routing routing) {
 
     static final Duration SHORT_TIME_TO_LIVE = Duration.ofMillis(800);
     private static final int DELIVERY_ATTEMPTS = 5;
@@ -45,6 +44,14 @@ record ChannelSpec(
 
     String deadLetterTopicName() {
         return key + "-dead";
+    }
+
+    boolean hasBpmnMessages() {
+        return routing == Routing.BPMN_MESSAGES;
+    }
+
+    boolean hasLookup() {
+        return routing == Routing.LOOKUP;
     }
 
     boolean deduplicates() {
@@ -76,15 +83,14 @@ record ChannelSpec(
     String file(int revision) {
         String policy =
                 """
-                {"ack": "%s", "order": "%s", "deduplication": {"key": "%s"} %s,
-                 "events": {"announced": {"cardinality": "all" %s}}}
+                {"ack": "%s", "order": "%s", "deduplication": {"key": "%s"} %s %s}
                 """
                         .formatted(
                                 afterCorrelation ? "afterCorrelation" : "afterStore",
                                 strict ? "strict" : "correlationKey",
                                 deduplicationKey,
                                 afterCorrelation ? "" : inboxPolicy(),
-                                afterCorrelation ? "" : ", \"buffer\": {\"timeToLive\": \"PT0S\"}");
+                                hasLookup() ? "" : broadcastPolicy());
         String more =
                 """
                 , "messageIdOutputName": "messageId",
@@ -95,14 +101,21 @@ record ChannelSpec(
         if (tenants) {
             more += ", \"channelEventTenantIdDetection\": {\"jsonPointerExpression\": \"/tenant\"}";
         }
-        if (bpmnMessages) {
+        if (hasBpmnMessages()) {
             more += ", \"correlation\": " + MessageModel.correlation(this);
+        } else if (hasLookup()) {
+            more += ", \"receiverDelegateExpression\": \"${" + LookupModel.BEAN + "}\"";
         }
         if (hasSchema()) {
             more += ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"%s\", \"encoding\": \"json\"}"
                     .formatted(SchemaOutage.SCHEMA);
         }
         return Models.channel(key, key, policy, "{\"jsonField\": \"type\"}", more);
+    }
+
+    private String broadcastPolicy() {
+        return ", \"events\": {\"announced\": {\"cardinality\": \"all\" %s}}"
+                .formatted(afterCorrelation ? "" : ", \"buffer\": {\"timeToLive\": \"PT0S\"}");
     }
 
     private String inboxPolicy() {
@@ -126,7 +139,8 @@ record ChannelSpec(
                         deadLetterTopic ? "dead-letter topic" : "",
                         hasSchema() ? "Avro" : "",
                         tenants ? "tenants" : "",
-                        bpmnMessages ? "BPMN messages" : "",
+                        hasBpmnMessages() ? "BPMN messages" : "",
+                        hasLookup() ? "look-up" : "",
                         strict ? "strict" : "",
                         waitsForParked ? "laterMessages wait" : "",
                         deduplicates() ? "deduplication " + deduplicationKey : "",

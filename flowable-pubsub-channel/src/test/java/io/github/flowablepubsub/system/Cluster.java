@@ -68,6 +68,7 @@ final class Cluster implements AutoCloseable {
             engine.setDataSource(pool);
             EventRegistryEngineConfiguration events = new StandaloneEventRegistryEngineConfiguration();
             events.setFallbackToDefaultTenant(true);
+            events.setBeans(Map.of(LookupModel.BEAN, new LookupModel(engine.getRuntimeService(), application)));
             engine.setFallbackToDefaultTenant(true);
             engine.setEventRegistryConfigurator(
                     new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));

@@ -57,6 +57,7 @@ final class Deployments {
         node.deployProcess(file(starts + Receiver.BROADCAST.process(RETIRED)));
         node.engine.getRepositoryService().suspendProcessDefinitionByKey(RETIRED);
         MessageModel.deploy(node);
+        LookupModel.deploy(node);
     }
 
     private static String file(String processes) {

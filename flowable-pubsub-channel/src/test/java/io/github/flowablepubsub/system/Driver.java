@@ -95,14 +95,19 @@ final class Driver {
         String first = keys.get(0);
         // With a second instance, messages with this correlation key would have two receivers and be ambiguous.
         if (!instances.containsKey(receiver + first)) {
-            ProcessInstanceBuilder builder = channel.bpmnMessages()
-                    ? MessageModel.instance(runtime(node), channel, receiver, first)
-                    : runtime(node)
-                            .createProcessInstanceBuilder()
-                            .processDefinitionKey(processKey)
-                            .variable("order", Tenants.order(first))
-                            .transientVariable(
-                                    "orders", keys.stream().map(Tenants::order).toList());
+            ProcessInstanceBuilder builder =
+                    switch (channel.routing()) {
+                        case EVENTS ->
+                            runtime(node)
+                                    .createProcessInstanceBuilder()
+                                    .processDefinitionKey(processKey)
+                                    .variable("order", Tenants.order(first))
+                                    .transientVariable(
+                                            "orders",
+                                            keys.stream().map(Tenants::order).toList());
+                        case BPMN_MESSAGES -> MessageModel.instance(runtime(node), channel, receiver, first);
+                        case LOOKUP -> LookupModel.instance(runtime(node), receiver, keys);
+                    };
             if (channel.tenants()) {
                 builder.overrideProcessDefinitionTenantId(Tenants.tenant(first));
             }

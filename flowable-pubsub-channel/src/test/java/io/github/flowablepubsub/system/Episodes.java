@@ -33,7 +33,7 @@ final class Episodes {
                 this::largeBodies,
                 // With BPMN messages, several correlation keys can't share an instance, because an instance has only
                 // one business key.
-                channel.bpmnMessages() ? this::hookFails : this::keysShareAnInstance,
+                channel.hasBpmnMessages() ? this::hookFails : this::keysShareAnInstance,
                 this::ordersTimeOut,
                 this::ordersTimeOut));
         if (channel.afterCorrelation()) {
@@ -63,6 +63,32 @@ final class Episodes {
         }
         dice.oneOf(possible).run();
         return script.steps();
+    }
+
+    /** Returns the scenarios that each channel with a look-up plays, because few histories have such channels. */
+    List<Step> lookupRaces() {
+        keysShareAnInstance();
+        if (!channel.afterCorrelation()) {
+            newerMessagesBeforeNextOffer();
+        }
+        return script.steps();
+    }
+
+    /**
+     * Starts the receivers of buffered messages, and at once publishes another event for each. That message usually
+     * arrives before the buffered one is offered again, and must not overtake it.
+     */
+    private void newerMessagesBeforeNextOffer() {
+        List<Message> early = new ArrayList<>(script.burst(4, "packed", Fault.NONE));
+        early.addAll(script.burst(2, "packed", Fault.KEEPS_FAILING));
+        script.publish(early);
+        script.await(Pacing.Situation.NOTHING_OPEN);
+        for (Message older : early) {
+            Message newer = script.message(older.content().key(), "shipped", Fault.NONE);
+            script.add(new Step.StartThenPublish(channel, newer, dice.node()));
+        }
+        script.elapse(100);
+        script.release();
     }
 
     /**

@@ -21,25 +21,14 @@ final class HistoryGenerator {
         this.dice = new Dice(seed);
     }
 
-    static History generate(long seed) {
+    static History generate(long seed, Routing routing) {
         HistoryGenerator generator = new HistoryGenerator(seed);
-        return generator.history(generator.channels(/* bpmnMessages= */ false));
+        return generator.history(generator.channels(routing));
     }
 
-    /**
-     * Generates a test scenario whose channels deliver plain BPMN messages, correlated by message name and business
-     * key.
-     */
-    static History generateWithBpmnMessages(long seed) {
-        HistoryGenerator generator = new HistoryGenerator(seed);
-        return generator.history(generator.channels(/* bpmnMessages= */ true));
-    }
-
-    private List<ChannelSpec> channels(boolean bpmnMessages) {
+    private List<ChannelSpec> channels(Routing routing) {
         return List.of(
-                channel("a", false, bpmnMessages),
-                channel("b", true, bpmnMessages),
-                channel("c", dice.percent(30), bpmnMessages));
+                channel("a", false, routing), channel("b", true, routing), channel("c", dice.percent(30), routing));
     }
 
     private History history(List<ChannelSpec> channels) {
@@ -47,11 +36,14 @@ final class HistoryGenerator {
         for (ChannelSpec channel : channels) {
             scripts.add(new Episodes(new Script(channel, dice)).some());
             scripts.add(new RandomSteps(new Script(channel, dice)).some());
-            if (!channel.bpmnMessages() && dice.percent(channel.afterCorrelation() ? 35 : 80)) {
+            if (!channel.hasBpmnMessages() && dice.percent(channel.afterCorrelation() ? 35 : 80)) {
                 scripts.add(new ModelChanges(new Script(channel, dice)).some());
             }
             if (!channel.afterCorrelation() && dice.percent(50)) {
                 scripts.add(WaitRepairs.script(new Script(channel, dice)));
+            }
+            if (channel.hasLookup()) {
+                scripts.add(new Episodes(new Script(channel, dice)).lookupRaces());
             }
             if (channel.hasSchema() && dice.percent(50)) {
                 scripts.add(SchemaOutage.script(new Script(channel, dice)));
@@ -86,7 +78,7 @@ final class HistoryGenerator {
                 Stream.generate(dice::newKey).limit(dice.between(1, 10)).toList(), dice.node());
     }
 
-    private ChannelSpec channel(String name, boolean afterCorrelation, boolean bpmnMessages) {
+    private ChannelSpec channel(String name, boolean afterCorrelation, Routing routing) {
         boolean buffers = !afterCorrelation;
         boolean expires = buffers && dice.percent(35);
         return new ChannelSpec(
@@ -104,7 +96,7 @@ final class HistoryGenerator {
                 /* discardsExpired= */ expires && dice.percent(50),
                 /* givesUp= */ buffers && dice.percent(60),
                 /* tenants= */ dice.percent(50),
-                bpmnMessages);
+                routing);
     }
 
     /** Merges the scripts at random, preserving the order within each. All such interleavings are equally likely. */

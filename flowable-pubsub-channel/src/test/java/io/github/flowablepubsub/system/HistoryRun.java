@@ -2,6 +2,7 @@ package io.github.flowablepubsub.system;
 
 import io.github.flowablepubsub.lab.LogLines;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Runs one {@code History} on a cluster: deploys the channels, executes the steps, ends the simulated faults, checks
@@ -31,7 +32,10 @@ final class HistoryRun implements AutoCloseable {
             return;
         }
         journal.history.steps().forEach(driver::play);
-        startMissingReceivers();
+        startMissingReceivers(HistoryRun::nacksForever);
+        idle.checkPolling();
+        // A node that polls is never idle.
+        startMissingReceivers(channel -> channel.hasLookup() && !channel.afterCorrelation());
         driver.observer.require(() -> cluster.outbox.violations(cluster.node(0)));
         if (driver.observer.require(outcomes::unsettled)) {
             idle.check();
@@ -49,15 +53,16 @@ final class HistoryRun implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts instances for messages that Pub/Sub would otherwise redeliver forever. All other faults have already
-     * ended.
-     */
-    private void startMissingReceivers() {
+    /** Returns whether the channel never stops nacking a message that has no receiver. */
+    private static boolean nacksForever(ChannelSpec channel) {
+        return channel.afterCorrelation() && !channel.deadLetterTopic();
+    }
+
+    /** Starts instances for the messages of these channels that have no receiver. All other faults have already ended. */
+    private void startMissingReceivers(Predicate<ChannelSpec> ofChannel) {
         for (MessageFacts message : journal.messages()) {
             ChannelSpec channel = message.channel.spec;
-            // Without a receiver or a dead-letter topic, an afterCorrelation channel never stops nacking the message.
-            if (channel.afterCorrelation() && !channel.deadLetterTopic() && !journal.hasReceiver(message.content)) {
+            if (ofChannel.test(channel) && !journal.hasReceiver(message.content)) {
                 driver.play(new Step.StartInstances(
                         channel, message.content.receiver(), List.of(message.content.key()), 0));
             }

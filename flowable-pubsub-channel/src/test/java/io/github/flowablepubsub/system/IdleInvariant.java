@@ -3,6 +3,7 @@ package io.github.flowablepubsub.system;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.Reason;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -25,7 +26,13 @@ final class IdleInvariant {
     /** The limit above which a node counts as busy-looping. An idle node runs about five SQL statements per sweep. */
     private static final int MAX_STATEMENTS_PER_SWEEP = 12;
 
-    /** The share of one processor that each of the plugin's threads may use. */
+    /**
+     * What each buffered message of a channel with a look-up may add to that limit, because it is polled. Its backoff
+     * allows at most two offers per sweep.
+     */
+    private static final int MAX_STATEMENTS_PER_POLLED_MESSAGE = 20;
+
+    /** The share of one processor that each of the plugin's threads may use, and again for each polled message. */
     private static final double MAX_LOAD = 0.2;
 
     /**
@@ -46,10 +53,23 @@ final class IdleInvariant {
 
     void check() {
         if (driver.observer.require(this::wrongStreams) && grantsPermitsAndMemory()) {
-            driver.observer.require(() -> Stream.of(busyLoops(), wrongStreams(), heldConnections(), heldCapacity())
-                    .flatMap(List::stream)
-                    .toList());
+            driver.observer.require(
+                    () -> Stream.of(busyLoops(/* polled= */ 0), wrongStreams(), heldConnections(), heldCapacity())
+                            .flatMap(List::stream)
+                            .toList());
         }
+    }
+
+    /** Checks that the messages for which a look-up finds no receiver are polled without a busy loop. */
+    void checkPolling() {
+        driver.observer.require(() -> {
+            long polled = journal.messages().stream()
+                    .filter(message -> message.channel.spec.hasLookup() && !journal.hasReceiver(message.content))
+                    .filter(message ->
+                            message.is(MessageState.OPEN) || message.is(MessageState.WAITING, Reason.NO_MATCH))
+                    .count();
+            return polled == 0 ? List.of() : busyLoops(polled);
+        });
     }
 
     List<Violation> wrongStreams() {
@@ -126,7 +146,7 @@ final class IdleInvariant {
                 .toList();
     }
 
-    private List<Violation> busyLoops() {
+    private List<Violation> busyLoops(long polled) {
         long begin = System.nanoTime();
         List<Long> statementsBefore = statements();
         Map<Thread, Long> cpuBefore = cpuNanos();
@@ -139,13 +159,13 @@ final class IdleInvariant {
         for (int node = 0; node < Cluster.NODES; node++) {
             long perSweep = Math.round((statementsAfter.get(node) - statementsBefore.get(node))
                     / (nanos / Cluster.SWEEP_INTERVAL.toNanos()));
-            if (perSweep > MAX_STATEMENTS_PER_SWEEP) {
+            if (perSweep > MAX_STATEMENTS_PER_SWEEP + MAX_STATEMENTS_PER_POLLED_MESSAGE * polled) {
                 found.add(Violation.ofCluster(
                         "idle node " + node + " runs " + perSweep + " statements per sweep interval"));
             }
         }
         cpuAfter.forEach((thread, cpu) -> {
-            if (cpu - cpuBefore.getOrDefault(thread, cpu) > MAX_LOAD * nanos) {
+            if (cpu - cpuBefore.getOrDefault(thread, cpu) > MAX_LOAD * (1 + polled) * nanos) {
                 found.add(Violation.ofCluster(
                         "thread " + thread.getName() + " is busy at " + List.of(thread.getStackTrace())));
             }

@@ -22,11 +22,16 @@ final class ModelChanges {
      * listed several times, to make them more likely.
      */
     List<Step> some() {
-        List<Runnable> possible =
-                new ArrayList<>(List.of(this::migration, this::suspension, this::uniqueStart, this::broadcast));
+        List<Runnable> possible = new ArrayList<>();
+        if (!channel.hasLookup()) {
+            possible.addAll(List.of(this::migration, this::suspension, this::uniqueStart, this::broadcast));
+        } else if (!channel.expires()) {
+            // The plugin does not know why a look-up finds nobody, so a suspension does not stop the time to live.
+            possible.add(this::suspension);
+        }
         if (!channel.afterCorrelation() && !channel.expires()) {
             possible.addAll(Collections.nCopies(channel.tenants() && channel.deduplicates() ? 6 : 1, this::lateEvent));
-            possible.addAll(Collections.nCopies(2, this::lateProcess));
+            possible.addAll(Collections.nCopies(channel.hasLookup() ? 0 : 2, this::lateProcess));
         }
         if (!channel.afterCorrelation() && channel.deduplicates()) {
             possible.addAll(Collections.nCopies(2, this::realMessageAfterCorrection));
@@ -34,7 +39,9 @@ final class ModelChanges {
         if (channel.discardsExpired()) {
             possible.addAll(Collections.nCopies(4, this::seekAfterExpiry));
         }
-        dice.oneOf(possible).run();
+        if (!possible.isEmpty()) {
+            dice.oneOf(possible).run();
+        }
         return script.steps();
     }
 

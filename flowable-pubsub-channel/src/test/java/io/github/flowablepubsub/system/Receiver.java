@@ -84,7 +84,7 @@ enum Receiver {
         return "<process id=\"%s\">%s</process>".formatted(key, isStartEvent() ? started(key) : waits);
     }
 
-    private static String forEachOrder(String elements) {
+    static String forEachOrder(String elements) {
         return """
                 <startEvent id="begin"/>%s
                 <subProcess id="each">

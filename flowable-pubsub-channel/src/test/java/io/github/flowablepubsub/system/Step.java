@@ -57,6 +57,20 @@ interface Step {
         }
     }
 
+    /** Starts a message's receiver and publishes the message, with no other step in between. */
+    record StartThenPublish(ChannelSpec channel, Message message, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            new StartInstances(channel, message.content().receiver(), keys(), node).playOn(driver);
+            driver.publish(channel, message);
+        }
+
+        @Override
+        public List<String> keys() {
+            return List.of(message.content().key());
+        }
+    }
+
     /** Starts one instance that waits for all the given correlation keys. The keys must have the same tenant. */
     record StartSharedInstance(ChannelSpec channel, List<String> keys, int node) implements Step {
         @Override

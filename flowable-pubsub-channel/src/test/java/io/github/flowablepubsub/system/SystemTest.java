@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestFactory;
  * Runs randomly generated scenarios (see {@code History}) on two nodes. Then ends the simulated faults, and checks
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
- * Every fifteenth seed also runs an {@link OrderStream}, and every fourth seed a scenario with plain BPMN messages
- * ({@link MessageModel}).
+ * Every fifteenth seed also runs an {@link OrderStream}, every fourth seed a scenario with plain BPMN messages
+ * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -31,6 +31,7 @@ class SystemTest {
     private static final int DEFAULT_HISTORIES = 30;
     private static final int HISTORIES_PER_STREAM = 15;
     private static final int HISTORIES_PER_MESSAGE_HISTORY = 4;
+    private static final int HISTORIES_PER_LOOKUP_HISTORY = 6;
 
     private final TestDatabase database = TestDatabase.valueOf(System.getProperty("system.database", "H2"));
 
@@ -39,15 +40,22 @@ class SystemTest {
 
     @TestFactory
     Stream<DynamicTest> theGuaranteesHoldInRandomCombinationsOfFeaturesAndFaults() {
-        return seeds().mapToObj(
-                        seed -> DynamicTest.dynamicTest("seed " + seed, () -> play(HistoryGenerator.generate(seed))));
+        return seeds().mapToObj(seed ->
+                DynamicTest.dynamicTest("seed " + seed, () -> play(HistoryGenerator.generate(seed, Routing.EVENTS))));
     }
 
     @TestFactory
     Stream<DynamicTest> theGuaranteesHoldWithMessageNamesAndBusinessKeys() {
         return seeds().filter(seed -> seed % HISTORIES_PER_MESSAGE_HISTORY == 1)
                 .mapToObj(seed -> DynamicTest.dynamicTest(
-                        "seed " + seed, () -> play(HistoryGenerator.generateWithBpmnMessages(seed))));
+                        "seed " + seed, () -> play(HistoryGenerator.generate(seed, Routing.BPMN_MESSAGES))));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theGuaranteesHoldWithALookup() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_LOOKUP_HISTORY == 2)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> play(HistoryGenerator.generate(seed, Routing.LOOKUP))));
     }
 
     @TestFactory

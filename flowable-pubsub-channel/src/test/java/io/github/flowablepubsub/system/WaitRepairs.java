@@ -24,7 +24,8 @@ final class WaitRepairs {
         Message real = script.message(key, "paid", Fault.NONE);
         script.start(Receiver.BILLING, key);
         int roll = dice.between(1, 100);
-        if (roll <= 20) {
+        // The other repairs need an event subscription, which the receiver of a look-up lacks.
+        if (roll <= 20 || script.channel.hasLookup()) {
             Message keyless = new Message(real.name(), real.content().with(Content.Damage.TRUNCATED), Fault.NONE);
             script.add(
                     new EnterThenRepair(script.channel, keyless, script.message(key, "paid", Fault.NONE), dice.node()));

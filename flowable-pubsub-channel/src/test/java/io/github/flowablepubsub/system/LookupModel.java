@@ -1,0 +1,108 @@
+package io.github.flowablepubsub.system;
+
+import io.github.flowablepubsub.channel.Delivery;
+import io.github.flowablepubsub.channel.ReceivedMessage;
+import io.github.flowablepubsub.channel.ReceiverLookup;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.runtime.Execution;
+import org.flowable.engine.runtime.ExecutionQuery;
+import org.flowable.engine.runtime.ProcessInstanceBuilder;
+
+/**
+ * The {@link Receiver}s as an application with a look-up has them: processes without event subscriptions, and the bean
+ * that starts them by key or triggers their receive tasks.
+ */
+final class LookupModel implements ReceiverLookup {
+
+    static final String BEAN = "findReceiver";
+
+    private static final String STARTED = "lookup-started";
+    private static final String WAITING = "lookup-waiting";
+
+    private final RuntimeService runtime;
+    private final Application application;
+
+    LookupModel(RuntimeService runtime, Application application) {
+        this.runtime = runtime;
+        this.application = application;
+    }
+
+    static void deploy(Node node) {
+        String begin = "<startEvent id=\"start\"/>" + Models.service("record", Receiver.STEP_BEAN);
+        node.deployProcess(Models.definitions(
+                STARTED,
+                begin + "<endEvent id=\"end\"/>" + Models.flow("start", "record") + Models.flow("record", "end")));
+        node.deployProcess(Models.definitions(
+                WAITING,
+                Receiver.forEachOrder(begin
+                        + "<receiveTask id=\"wait\"/>"
+                        + Models.flow("start", "wait")
+                        + Models.flow("wait", "record")
+                        + Models.flow("record", "wait"))));
+    }
+
+    /** Prepares an instance with one receive task for each of the correlation keys. */
+    static ProcessInstanceBuilder instance(RuntimeService runtime, Receiver receiver, List<String> keys) {
+        return runtime.createProcessInstanceBuilder()
+                .processDefinitionKey(WAITING)
+                .businessKey(receiver.name())
+                .transientVariable("orders", keys.stream().map(Tenants::order).toList());
+    }
+
+    @Override
+    public Optional<Delivery> find(ReceivedMessage message) {
+        Receiver receiver = Receiver.of(message.eventKey());
+        Optional<Delivery> delivery = receiver.isStartEvent()
+                ? Optional.of(Delivery.of(() -> start(message)))
+                : waiting(receiver, message)
+                        .map(task -> Delivery.to(
+                                task.getProcessInstanceId(),
+                                () -> runtime.trigger(task.getId(), Map.of(), variables(message))));
+        if (delivery.isPresent()) {
+            application.lookUp(message.messageId(), field(message, "label"));
+        }
+        return delivery;
+    }
+
+    private void start(ReceivedMessage message) {
+        ProcessInstanceBuilder builder = runtime.createProcessInstanceBuilder()
+                .processDefinitionKey(STARTED)
+                .transientVariables(variables(message));
+        if (!message.tenantId().isEmpty()) {
+            builder.overrideProcessDefinitionTenantId(message.tenantId());
+        }
+        builder.start();
+    }
+
+    private Optional<Execution> waiting(Receiver receiver, ReceivedMessage message) {
+        ExecutionQuery branches = runtime.createExecutionQuery()
+                .processInstanceBusinessKey(receiver.name(), true)
+                .variableValueEquals("order", field(message, "order"));
+        if (!message.tenantId().isEmpty()) {
+            branches.executionTenantId(message.tenantId());
+        }
+        return Optional.ofNullable(branches.singleResult())
+                .map(branch -> runtime.createExecutionQuery()
+                        .parentId(branch.getId())
+                        .activityId("wait")
+                        .singleResult())
+                .filter(task -> !task.isSuspended());
+    }
+
+    private static Map<String, Object> variables(ReceivedMessage message) {
+        return Map.of(
+                "receivedOrder", field(message, "order"),
+                "label", field(message, "label"),
+                "messageId", message.messageId());
+    }
+
+    private static String field(ReceivedMessage message, String name) {
+        return (String) Objects.requireNonNull(message.fields().get(name), name);
+    }
+}
