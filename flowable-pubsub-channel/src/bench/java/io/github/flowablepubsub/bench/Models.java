@@ -46,12 +46,17 @@ final class Models {
 
     /** Returns the channel file of an inbound Pub/Sub channel. */
     static String channel(String key, String subscription) {
+        return channel(key, subscription, "");
+    }
+
+    /** Returns such a file with further properties, each of which begins with a comma. */
+    static String channel(String key, String subscription, String more) {
         return """
                 {"key": "%s", "channelType": "inbound", "type": "pubsub", "subscription": "%s",
                  "consumer": {"maxOutstandingMessages": %d},
-                 "channelEventKeyDetection": {"fixedValue": "auftragAbgeschlossen"}}
+                 "channelEventKeyDetection": {"fixedValue": "auftragAbgeschlossen"}%s}
                 """
-                .formatted(key, subscription, OUTSTANDING);
+                .formatted(key, subscription, OUTSTANDING, more);
     }
 
     /** The file of an inbound channel that does not use the plugin. Its events come from the bean {@code adapter}. */

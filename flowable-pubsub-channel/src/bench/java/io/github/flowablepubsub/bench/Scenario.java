@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -41,15 +42,22 @@ final class Scenario implements AutoCloseable {
     }
 
     Node addNode(int connections, UnaryOperator<PubSubSettings> settings) {
+        return addNode(connections, settings, Map.of(), node -> node.deploy(Models.CHANNEL));
+    }
+
+    /** Adds a node with beans for its channels. The first node deploys the models with {@code deploy}. */
+    Node addNode(
+            int connections, UnaryOperator<PubSubSettings> settings, Map<Object, Object> beans, Consumer<Node> deploy) {
         HikariDataSource pool = db.pool(connections);
         pool.setConnectionTimeout(3000);
         Node node = Node.start(
                 counting.wrap(pool),
                 new PubSubEngineConfigurator(settings.apply(Node.settings(pubsub.endpoint())
                         .setStopTimeout(Duration.ofSeconds(2))
-                        .setMeasures(Node.done(this::delivered)))));
+                        .setMeasures(Node.done(this::delivered)))),
+                beans);
         if (nodes.isEmpty()) {
-            node.deploy(Models.CHANNEL);
+            deploy.accept(node);
         }
         addStep(node);
         nodes.add(node);
