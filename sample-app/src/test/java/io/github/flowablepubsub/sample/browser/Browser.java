@@ -172,8 +172,7 @@ public final class Browser implements AutoCloseable {
 
     /** Saves a screenshot of the top {@code height} pixels of the page. */
     public void picture(String name, int height) throws IOException {
-        // Move the mouse pointer away, so that the screenshot shows no hover effect.
-        driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
+        movePointerAway();
         BufferedImage page = ImageIO.read(new ByteArrayInputStream(driver.getScreenshotAs(OutputType.BYTES)));
         Files.createDirectories(PICTURES);
         BufferedImage part = page.getSubimage(0, 0, page.getWidth(), Math.min(height, page.getHeight()));
@@ -187,6 +186,7 @@ public final class Browser implements AutoCloseable {
      */
     public void wholePictures(String name) throws IOException {
         if (Boolean.getBoolean("pictures")) {
+            movePointerAway();
             Path folder = Files.createDirectories(Path.of("target", "pictures"));
             for (int width : List.of(390, 1366)) {
                 for (String scheme : List.of("dark", "light")) {
@@ -201,6 +201,11 @@ public final class Browser implements AutoCloseable {
             }
         }
         look(1366, "light");
+    }
+
+    /** Keeps hover effects out of a screenshot. */
+    private void movePointerAway() {
+        driver.executeCdpCommand("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
     }
 
     private static Path documentation() {
