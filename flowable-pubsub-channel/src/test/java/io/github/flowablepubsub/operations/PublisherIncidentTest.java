@@ -49,13 +49,13 @@ class PublisherIncidentTest {
     }
 
     /**
-     * Follows the steps for a renamed correlation field in {@code docs/contributing/details.md}, using the page's
+     * Follows the steps for a renamed correlation field in {@code docs/rules.md}, using the page's
      * snippets.
      */
     @Tag("extended")
     @Test
     void messagesParkedDueToARenamedKeyFieldAreDeliveredAfterAMappingFixAndABulkRetry() throws IOException {
-        String manual = Files.readString(Path.of("../docs/contributing/details.md"));
+        String manual = Files.readString(Path.of("../docs/rules.md"));
         lab.channel("orderUpdates", "{}");
         for (int i = 0; i < RENAMED; i++) {
             start("R-" + i);

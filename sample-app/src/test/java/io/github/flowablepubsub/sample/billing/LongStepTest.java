@@ -26,7 +26,7 @@ class LongStepTest {
     private static String snippet(String marker) throws Exception {
         Matcher matcher = Pattern.compile("<!-- " + marker + " -->\n```\\w+\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("../docs/modelling.md"))
-                        + Files.readString(Path.of("../docs/contributing/details.md")));
+                        + Files.readString(Path.of("../docs/rules.md")));
         assertThat(matcher.find()).as(marker).isTrue();
         return matcher.group(1);
     }
