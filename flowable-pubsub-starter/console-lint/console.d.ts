@@ -46,7 +46,7 @@ type MessageDetails = Message & MessageContent & {
   original?: MessageContent;
   lastError?: LastError;
 };
-type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { id: string; definition: string })[] }[] };
+type Preview = { problem?: string; warning?: string; correlationKey?: string; events: { key: string; fields: Record<string, string>; receivers: (Receiver & { id: string; definition: string })[]; byLookup: boolean }[] };
 type Draft = {
   id: string; channel: { key: string; tenantId: string }; channels: Draft["channel"][]; event: string;
   fields: { name: string; type: string; key: boolean; required: boolean; value?: string }[]; body: string; attributes: Record<string, string>;

@@ -70,7 +70,7 @@ class ConsoleTest extends ConsoleFixture {
     void anOperatorDeliversAnAmbiguousMessageToOneOfTwoTokens_andTheOrderIsInvoicedOnce() throws IOException {
         browser.open(page);
         assertThat(browser.textWith("3\\s+Parked.*Delivered 8.*Connected"))
-                .contains("Several receivers", "No instance waits", "Unreadable", "Logged in as erika")
+                .contains("Several receivers", "No receiver found", "Unreadable", "Logged in as erika")
                 .doesNotContain("UNREADABLE");
         isAccessible();
 
@@ -111,7 +111,7 @@ class ConsoleTest extends ConsoleFixture {
         assertThat(inbox.get(message.id()).orElseThrow().finishedBy()).isEqualTo("kermit");
         browser.textWith("kermit discarded the message: duplicate");
         browser.open(page + "#/" + parked(Reason.NO_MATCH).id());
-        assertThat(browser.textWith("Parked: No instance waits NO_MATCH")).doesNotContain("Nothing was done");
+        assertThat(browser.textWith("Parked: No receiver found NO_MATCH")).doesNotContain("Nothing was done");
     }
 
     @Test
@@ -431,7 +431,7 @@ class ConsoleTest extends ConsoleFixture {
         String asReader = page.replace("erika:", "erika-reader:").replace("127.0.0.1", "localhost");
         for (String view : List.of("", "#/" + row)) {
             browser.open(asReader + view);
-            browser.textWith("read-only.*No instance waits.*" + (view.isEmpty() ? "Connected" : "Timeline"));
+            browser.textWith("read-only.*No receiver found.*" + (view.isEmpty() ? "Connected" : "Timeline"));
             assertThat(browser.run("return document.querySelectorAll('main :is(.actions, .status) button').length"))
                     .isEqualTo(0L);
         }

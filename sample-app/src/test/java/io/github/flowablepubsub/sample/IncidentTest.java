@@ -344,7 +344,7 @@ class IncidentTest extends ConsoleFixture {
 
         // The viewport of a 1366x768 laptop screen, less about 130 pixels for the browser's toolbars.
         browser.look(1366, 640, "light");
-        assertThat(show("/overview", "Problems.*Inbound channels")).doesNotContain("Wrapper text", "No instance waits");
+        assertThat(show("/overview", "Problems.*Inbound channels")).doesNotContain("Wrapper text", "No receiver found");
         assertThat(browser.run("return document.documentElement.scrollHeight")).isEqualTo(640L);
         browser.picture("console", 572);
         assertThat(texts(".counts .needed"))

@@ -316,13 +316,13 @@ class OperatorTasksTest extends ConsoleFixture {
         open("");
         sees("9\\s+Parked\n.*Inbound channels");
         isAccessible("overview");
-        browser.click(By.cssSelector("a[aria-label^='9: Parked, No instance waits']"));
+        browser.click(By.cssSelector("a[aria-label^='9: Parked, No receiver found']"));
         sees("\n9 messages\n");
         browser.click(By.linkText("Clear filter"));
         sees("\n10 messages\n");
         choose("state", "Parked");
         sees("\n9 messages\n");
-        choose("reason", "No instance waits");
+        choose("reason", "No receiver found");
         soon().until(() -> "reason".equals(browser.run("return document.activeElement.name")));
         choose("event", "orderCancelled");
         sees("\n5 messages\n");
@@ -332,7 +332,7 @@ class OperatorTasksTest extends ConsoleFixture {
                 .isEqualTo("#/messages?state=PARKED&reason=NO_MATCH&event=orderCancelled&olderThan=1d");
         press("Discard all 4");
         sees(
-                "Discard 4 parked messages with reason “No instance waits”, with event orderCancelled, older than 1 day\\?");
+                "Discard 4 parked messages with reason “No receiver found”, with event orderCancelled, older than 1 day\\?");
         isAccessible("bulk");
 
         // While the confirmation dialog is open, make two more messages match its filter: one older and one newer than

@@ -74,7 +74,7 @@ export function word(state) {
 
 /** @type {Record<string, string>} */
 const REASONS = {
-  NO_MATCH: "No instance waits",
+  NO_MATCH: "No receiver found",
   SUSPENDED: "Receiver suspended",
   HELD_BACK: "Behind an older message",
   AMBIGUOUS: "Several receivers",

@@ -43,12 +43,13 @@ export function contentFields({ payload, payloadIsBase64, attributes }, input) {
  * @param {string} [correlationKey]
  * @param {Wait} [wait]
  */
-function showEvent({ key, fields, receivers }, correlationKey, wait) {
+function showEvent({ key, fields, receivers, byLookup }, correlationKey, wait) {
   const chosenFirst = receivers.toSorted((a, b) => Number(b.id === wait?.subscription) - Number(a.id === wait?.subscription));
   return [
     el("p", {}, "Event ", el("b", {}, key)),
     el("dl", {}, Object.entries(fields).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value.trim() ? value : el("em", { class: "quiet" }, "blank"))))),
-    receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
+    byLookup && el("p", {}, "The channel's look-up finds the receiver after you save. The preview does not ask it."),
+    !byLookup && receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
     chosenFirst.map(({ id, instance, businessKey = correlationKey ?? instance, activity, activityName = activity, definition }) => {
       const receiver = instance ? `${keyText(businessKey ?? "")} at ${activityName ?? definition}` : `the start of ${definition}`;
       return wait && id !== wait.subscription ? el("p", { class: "trouble" }, `Also delivered to ${receiver}`) : el("p", {}, `Matches ${receiver}`);
