@@ -2,7 +2,7 @@
 import { get } from "./api.js";
 import { count, el, fill, orderLink, table } from "./page.js";
 
-const ADVICE = "Activate them in Flowable. Their messages wait meanwhile, and do not expire.";
+const ADVICE = "Activate them in Flowable. Until then, they receive no message.";
 
 /** @param {HTMLElement} view */
 export function suspendedView(view) {
