@@ -3,6 +3,7 @@ package io.github.flowablepubsub.system;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Scripted scenarios (episodes) whose sequence of steps would rarely occur at random. Each episode uses its own
@@ -67,11 +68,26 @@ final class Episodes {
 
     /** Returns the scenarios that each channel with a look-up plays, because few histories have such channels. */
     List<Step> lookupRaces() {
-        keysShareAnInstance();
+        messagesForABusyInstance();
         if (!channel.afterCorrelation()) {
             newerMessagesBeforeNextOffer();
         }
         return script.steps();
+    }
+
+    /** Sends messages with other correlation keys to an instance in which a process step hangs. */
+    private void messagesForABusyInstance() {
+        Message hanging = script.message(dice.newKey(), "loaded", Fault.HANGS);
+        List<Message> others = script.burst(2, "loaded", Fault.NONE);
+        List<String> keys = Stream.concat(Stream.of(hanging), others.stream())
+                .map(message -> message.content().key())
+                .toList();
+        script.add(new Step.StartSharedInstance(channel, keys, dice.node()));
+        script.publish(hanging);
+        script.await(Pacing.Situation.STEPS_HANG);
+        script.publish(others);
+        script.elapse(200);
+        script.release();
     }
 
     /**
