@@ -87,6 +87,7 @@ class KeepYourListenerTest {
             assertThat(instances.count()).isEqualTo(9);
             assertThat(instances.unfinished().count()).isZero();
             assertThat(node.getBean(PubSubInboxService.class).checkModels()).isEmpty();
+            inbox.messageInState(app.server.publish("orders", "{\"type\": \"placed\"}"), "PARKED");
         }
     }
 
