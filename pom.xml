@@ -629,6 +629,9 @@
                 <include>**/channel/BodyLimits.java</include>
                 <include>**/channel/ByteSize.java</include>
                 <include>**/channel/ClaimCheck.java</include>
+                <include>**/channel/Delivery.java</include>
+                <include>**/channel/ReceivedMessage.java</include>
+                <include>**/channel/ReceiverLookup.java</include>
                 <include>**/connection/DefaultCredentials.java</include>
                 <include>**/connection/PubSubConnection.java</include>
                 <include>**/delivery/FailureClassifier.java</include>
