@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
@@ -22,6 +23,9 @@ import javax.sql.DataSource;
  * transaction. A lost connection also fails the rollback.
  */
 final class FailingDatabase {
+
+    /** The method that triggers the receivers. It is looked up, so that moving it fails the test with its cause. */
+    private static final Method DELIVER = findDeliver();
 
     private static final Duration A_WHILE = Duration.ofMillis(1200);
 
@@ -85,10 +89,23 @@ final class FailingDatabase {
         return Thread.currentThread().getName().startsWith("pubsub-deliver") && (writes || triggersReceiver());
     }
 
+    private static Method findDeliver() {
+        try {
+            Class<?> owner = Class.forName(Correlator.class.getPackageName() + ".SubscriptionCorrelation");
+            return Stream.of(owner.getDeclaredMethods())
+                    .filter(method -> method.getName().equals("deliver"))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static boolean triggersReceiver() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Correlator.class.getName())
-                        && frame.getMethodName().equals("deliver")));
+                .walk(frames -> frames.anyMatch(frame ->
+                        frame.getClassName().equals(DELIVER.getDeclaringClass().getName())
+                                && frame.getMethodName().equals(DELIVER.getName())));
     }
 
     /** Returns whether nothing but periodic background tasks has used the database in the last 60 ms. */
