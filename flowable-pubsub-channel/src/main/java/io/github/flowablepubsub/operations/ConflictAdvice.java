@@ -126,7 +126,8 @@ record ConflictAdvice(
             choices.add("Same event, and a copy reached " + rightReceivers() + ": discard this one."
                     + " Also discard the other undelivered copies.");
         }
-        choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can."
+        choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can,"
+                + " and among those a right one if there is one."
                 + " First discard the other undelivered copies. Only if that succeeds,"
                 + " edit the kept one if it is wrong, or else retry it if it is parked." + reachesAll());
         return choices;

@@ -336,7 +336,9 @@ class ConflictAdviceTest {
         long third = publish(channel, order, "third", "PARKED");
 
         assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(first, second);
-        assertThat(diagnosis(third).nextStep()).doesNotContain("a copy reached");
+        assertThat(diagnosis(third).nextStep())
+                .contains("a right one if there is one")
+                .doesNotContain("a copy reached");
         follow(third, "Same event, and it is still needed");
         startReceivers(channel, "next-" + order);
 
