@@ -3,10 +3,8 @@ package io.github.flowablepubsub.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.api.gax.core.NoCredentialsProvider;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
-import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -99,7 +97,7 @@ class KeepYourListenerTest {
                     .createDeployment()
                     .addString(key + ".bpmn20.xml", process(key))
                     .deploy());
-            Subscriber subscriber = subscribe(node.getBean(MessageReceiver.class));
+            Subscriber subscriber = app.subscribe(SUBSCRIPTION, node.getBean(MessageReceiver.class));
             try {
                 publish("placed before", "signed before", "shipped before");
                 publish("placed old-1", "placed old-2 express", "signed old-2");
@@ -176,18 +174,6 @@ class KeepYourListenerTest {
                         .formatted(words.get(0), words.get(1), words.contains("express"), words.contains("rejected")))
                 .map(body -> app.server.publish("orders", body))
                 .toList();
-    }
-
-    private Subscriber subscribe(MessageReceiver receiver) {
-        Subscriber subscriber = Subscriber.newBuilder("projects/sample/subscriptions/" + SUBSCRIPTION, receiver)
-                .setCredentialsProvider(NoCredentialsProvider.create())
-                .setChannelProvider(SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
-                        .setEndpoint(app.server.endpoint())
-                        .setChannelConfigurator(channel -> channel.usePlaintext())
-                        .build())
-                .build();
-        subscriber.startAsync().awaitRunning();
-        return subscriber;
     }
 
     private List<String> invoices() {

@@ -5,10 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.api.gax.core.NoCredentialsProvider;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.cloud.pubsub.v1.Subscriber;
-import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.lab.MessageOrder;
 import io.github.flowablepubsub.lab.Models;
@@ -292,15 +290,7 @@ class OwnSubscriberMigrationTest {
     }
 
     private void subscribe(String subscription, MessageReceiver receiver) {
-        Subscriber subscriber = Subscriber.newBuilder("projects/sample/subscriptions/" + subscription, receiver)
-                .setCredentialsProvider(NoCredentialsProvider.create())
-                .setChannelProvider(SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
-                        .setEndpoint(app.server.endpoint())
-                        .setChannelConfigurator(channel -> channel.usePlaintext())
-                        .build())
-                .build();
-        subscribers.add(subscriber);
-        subscriber.startAsync().awaitRunning();
+        subscribers.add(app.subscribe(subscription, receiver));
     }
 
     private void stopOwnSubscriber() {

@@ -1,5 +1,9 @@
 package io.github.flowablepubsub.starter;
 
+import com.google.api.gax.core.NoCredentialsProvider;
+import com.google.cloud.pubsub.v1.MessageReceiver;
+import com.google.cloud.pubsub.v1.Subscriber;
+import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.time.Duration;
 import java.util.Map;
@@ -46,6 +50,19 @@ final class TestApp implements AutoCloseable {
                         "flowable.pubsub.project-id", "sample",
                         "flowable.pubsub.emulator-host", server.endpoint()))
                 .run(more);
+    }
+
+    /** Starts an app's own subscriber with Google's client. The caller stops it. */
+    Subscriber subscribe(String subscription, MessageReceiver receiver) {
+        Subscriber subscriber = Subscriber.newBuilder("projects/sample/subscriptions/" + subscription, receiver)
+                .setCredentialsProvider(NoCredentialsProvider.create())
+                .setChannelProvider(SubscriptionAdminSettings.defaultGrpcTransportProviderBuilder()
+                        .setEndpoint(server.endpoint())
+                        .setChannelConfigurator(channel -> channel.usePlaintext())
+                        .build())
+                .build();
+        subscriber.startAsync().awaitRunning();
+        return subscriber;
     }
 
     @Override
