@@ -21,6 +21,10 @@ record ConflictAdvice(
     private static final String FIRST_DISCARD =
             "first discard the other (not this one). Only if that succeeds, " + RETRY;
 
+    /** The other messages only share a deduplication key, so some of them may be no copies. */
+    private static final String OTHER_COPIES =
+            "the other undelivered copies, but no message that reports a separate event.";
+
     private enum Situation {
         DELIVERED,
         DELIVERABLE,
@@ -86,18 +90,19 @@ record ConflictAdvice(
     /** A published message is kept rather than an entered one, which can't be delivered once its wait has ended. */
     private List<String> whileDeliverable(InboxMessage other) {
         String separate = SEPARATE + "keep both, and retry this one.";
-        boolean parked = other.state() == MessageState.PARKED;
+        // A waiting message is retried too: that renews its time to live, at whose end it may be discarded.
+        boolean retry = other.state() != MessageState.OPEN && !other.heldBack();
         if (other.entered()) {
             return List.of(separate, "Same event: " + FIRST_DISCARD);
         } else if (message.entered()) {
             return List.of(
                     separate,
                     "Same event: discard this one, which was entered. Then edit the other if it is wrong"
-                            + (parked ? ", or else retry it." : "."));
+                            + (retry ? ", or else retry it." : "."));
         }
         return List.of(
                 separate,
-                "Same event, and the other is right: discard this one" + (parked ? ", and retry the other." : "."),
+                "Same event, and the other is right: discard this one" + (retry ? ", and retry the other." : "."),
                 "Same event, and the other is wrong: " + FIRST_DISCARD);
     }
 
@@ -123,13 +128,13 @@ record ConflictAdvice(
     private List<String> amongSeveral() {
         List<String> choices = new ArrayList<>(List.of("No other message reports the same event: retry this one."));
         if (gone || !complete || others.stream().anyMatch(other -> other.state() == MessageState.DONE)) {
-            choices.add("Same event, and a copy reached " + rightReceivers() + ": discard this one."
-                    + " Also discard the other undelivered copies.");
+            choices.add("Same event, and a copy reached " + rightReceivers() + ": discard this one. Also discard "
+                    + OTHER_COPIES);
         }
         choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can,"
                 + " and among those a right one if there is one."
-                + " First discard the other undelivered copies. Only if that succeeds,"
-                + " edit the kept one if it is wrong, or else retry it if it is parked." + reachesAll());
+                + " First discard " + OTHER_COPIES + " Only if that succeeds,"
+                + " edit the kept one if it is wrong, or else retry it if it is parked or waiting." + reachesAll());
         return choices;
     }
 

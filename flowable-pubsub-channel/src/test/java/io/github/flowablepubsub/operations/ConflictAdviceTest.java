@@ -10,6 +10,8 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +57,9 @@ class ConflictAdviceTest {
         bookings.add(execution.getVariable("orderId", String.class));
         notes.add(String.valueOf(execution.getVariable("note")));
     };
+    /** The rows that the operator knows to report another event than the message on the page. */
+    private final List<Long> separateEvents = new ArrayList<>();
+
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("book", book));
     private final PubSubInboxService inbox = lab.node.pubsub.inbox();
 
@@ -86,6 +91,7 @@ class ConflictAdviceTest {
         order = "A-" + ++tests;
         bookings.clear();
         notes.clear();
+        separateEvents.clear();
         reference = "R-" + tests;
     }
 
@@ -169,6 +175,26 @@ class ConflictAdviceTest {
             startReceivers(channel, order);
         });
 
+        awaitDelivery(first);
+        assertBooked(channel, "first");
+    }
+
+    /** A channel may discard what expires, so the copy that is kept must not be about to. */
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aWaitingOriginalGetsANewTimeToLive_ifItsDuplicateIsDiscarded(ChannelId channel) {
+        long first = publish(channel, order, "first", "WAITING");
+        long wrong = publish(channel, order, "wrong", "PARKED");
+        OffsetDateTime formerExpiry = message(first).expiresAt();
+
+        whilePaused(channel, () -> {
+            follow(wrong, OTHER_IS_RIGHT);
+            assertThat(message(first).state()).as("retried").isEqualTo(MessageState.OPEN);
+        });
+
+        lab.inbox.messageInState(message(first).messageId(), "WAITING");
+        assertThat(message(first).expiresAt()).isAfter(formerExpiry);
+        whilePaused(channel, () -> startReceivers(channel, order));
         awaitDelivery(first);
         assertBooked(channel, "first");
     }
@@ -361,6 +387,38 @@ class ConflictAdviceTest {
         assertBooked(channel, "second");
     }
 
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aSecondInstalmentIsBooked_ifARepeatOfTheDeliveredFirstIsDiscarded(ChannelId channel) {
+        startReceivers(channel, order);
+        publish(channel, order, "first", "DONE");
+        long repeat = publish(channel, order, "first again", "PARKED");
+        long second = publish(channel, order, "second", "PARKED");
+        separateEvents.add(second);
+
+        follow(repeat, "Same event, and a copy reached");
+
+        assertThat(message(second).state()).isEqualTo(MessageState.PARKED);
+        follow(second, SEPARATE);
+        assertBooked(channel, "first", "second");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aSecondInstalmentIsBooked_ifOneOfTwoUndeliveredCopiesOfTheFirstIsKept(ChannelId channel) {
+        startReceivers(channel, order);
+        publish(channel, "mistyped-" + order, "mistyped", "WAITING");
+        long corrected = publish(channel, order, "first", "PARKED");
+        long second = publish(channel, order, "second", "PARKED");
+        separateEvents.add(second);
+
+        follow(corrected, "Same event, and it is still needed");
+
+        assertThat(message(second).state()).isEqualTo(MessageState.PARKED);
+        follow(second, SEPARATE);
+        assertBooked(channel, "first", "second");
+    }
+
     @Test
     void aCopyIsNotTakenForTheLast_ifThePaymentWasResentWithANewReference() {
         startReceivers(PAYMENTS, order);
@@ -493,6 +551,7 @@ class ConflictAdviceTest {
         List<Long> others = diagnosis.copies().stream()
                 .filter(copy -> !action.contains("undelivered") || copy.state() != MessageState.DONE)
                 .map(Diagnosis.Copy::row)
+                .filter(other -> !action.contains("separate event") || !separateEvents.contains(other))
                 .toList();
         Matcher step = STEP.matcher(action);
         while (step.find()) {
