@@ -67,7 +67,7 @@ record ConflictAdvice(
                     case GONE -> afterRemoval();
                     case SEVERAL -> amongSeveral();
                 });
-        choices.add("No " + receiver() + " should ever get this one: discard it.");
+        choices.add("No instance will ever need the event, or should be started by it: discard this one.");
         return choices;
     }
 
@@ -90,15 +90,16 @@ record ConflictAdvice(
     /** A published message is kept rather than an entered one, which can't be delivered once its wait has ended. */
     private List<String> whileDeliverable(InboxMessage other) {
         String separate = SEPARATE + "keep both, and retry this one.";
+        boolean open = other.state() == MessageState.OPEN;
         // A waiting message is retried too: that renews its time to live, at whose end it may be discarded.
-        boolean retry = other.state() != MessageState.OPEN && !other.heldBack();
+        boolean retry = !open && !other.heldBack();
         if (other.entered()) {
             return List.of(separate, "Same event: " + FIRST_DISCARD);
         } else if (message.entered()) {
             return List.of(
                     separate,
-                    "Same event: discard this one, which was entered. Then edit the other if it is wrong"
-                            + (retry ? ", or else retry it." : "."));
+                    "Same event: discard this one, which was entered. Then " + (open ? "park and " : "")
+                            + "edit the other if it is wrong" + (retry ? ", or else retry it." : "."));
         }
         return List.of(
                 separate,
@@ -110,8 +111,9 @@ record ConflictAdvice(
         // A discarded message keeps its deduplication key, unless it was entered.
         boolean blocksItsContent = others.stream().anyMatch(other -> !other.entered());
         return List.of(
-                "This one is right: retry it. No other copy is left.",
-                "This one is wrong: edit and retry it."
+                "The event reached " + rightReceivers() + " another way, as by a corrected copy: discard this one.",
+                "This one is right, and the event is still needed: retry it.",
+                "This one is wrong, and the event is still needed: edit and retry it."
                         + (blocksItsContent
                                 ? " Don't make it an exact copy of the other, which would be discarded as a duplicate."
                                 : ""));
@@ -134,19 +136,19 @@ record ConflictAdvice(
         choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can,"
                 + " and among those a right one if there is one."
                 + " First discard " + OTHER_COPIES + " Only if that succeeds,"
-                + " edit the kept one if it is wrong, or else retry it if it is parked or waiting." + reachesAll());
+                + " edit the kept one if it is wrong (park it first if it is open),"
+                + " or else retry it if it is parked or waiting." + reachesAll());
         return choices;
     }
 
     private String reachesAll() {
-        return broadcast ? " That reaches all waiting listeners, even one that has already received a copy." : "";
+        return broadcast
+                ? " That reaches all waiting listeners, even one that has already received a copy."
+                        + " Retry at most one copy."
+                : "";
     }
 
     private String rightReceivers() {
         return broadcast ? "all listeners" : "the right instance";
-    }
-
-    private String receiver() {
-        return broadcast ? "listener" : "instance";
     }
 }

@@ -239,6 +239,25 @@ class ConflictAdviceTest {
         assertBooked(channel, "edited");
     }
 
+    /** The inbox can't link the corrected message, which has another deduplication key and came before the repeat. */
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aRepeatIsNotBooked_ifItsOriginalWasDiscardedInFavourOfACorrectedMessage(ChannelId channel) {
+        startReceivers(channel, order);
+        String original = reference;
+        leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
+        reference += "-new";
+        publish(channel, order, "corrected", "DONE");
+        reference = original;
+        long repeat = publish(channel, "mistyped-" + order, "mistyped again", "PARKED");
+
+        assertThat(diagnosis(repeat).cause()).contains("which was discarded");
+        follow(repeat, "The event reached");
+
+        assertThat(message(repeat).state()).isEqualTo(MessageState.DISCARDED);
+        assertBooked(channel, "corrected");
+    }
+
     @Test
     void theAdviceWarnsThatAnEditIntoTheDiscardedMessageLosesTheLastCopy() {
         leave(publish(PAYMENTS, order, "first", "WAITING"), MessageState.DISCARDED);
@@ -323,7 +342,7 @@ class ConflictAdviceTest {
         leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
         long copy = publish(channel, order, "second", "PARKED");
 
-        follow(copy, channel.equals(PAYMENTS) ? "No instance should ever" : "No listener should ever");
+        follow(copy, "No instance will ever need the event");
         startReceivers(channel, order);
 
         assertThat(message(copy).state()).isEqualTo(MessageState.DISCARDED);
@@ -472,6 +491,24 @@ class ConflictAdviceTest {
         follow(entry, "Same event");
 
         assertBooked(channel, "edited");
+    }
+
+    /** The console has no button that edits an open message. */
+    @Test
+    void anOpenMessageIsParkedBeforeItIsEdited() {
+        String instance = start("billing", order);
+        long mistyped = publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING");
+
+        whilePaused(PAYMENTS, () -> {
+            act("retry this one", mistyped);
+            long entry = enter(PAYMENTS, instance, "PARKED");
+            assertThat(diagnosis(entry).nextStep()).contains("park and edit the other");
+            leave(entry, MessageState.DISCARDED);
+            act("edit the other", leave(mistyped, MessageState.PARKED));
+        });
+
+        awaitDelivery(mistyped);
+        assertBooked(PAYMENTS, "edited");
     }
 
     @Test
