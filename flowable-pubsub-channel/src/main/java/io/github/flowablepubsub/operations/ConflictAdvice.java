@@ -17,6 +17,7 @@ record ConflictAdvice(
         InboxMessage message, List<InboxMessage> others, boolean gone, boolean complete, boolean broadcast) {
 
     private static final String SEPARATE = "Separate events, such as two instalments: ";
+    private static final String NEEDED = "Same event, still needed";
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
     private static final String FIRST_DISCARD =
             "first discard the other (not this one). Only if that succeeds, " + RETRY;
@@ -67,7 +68,9 @@ record ConflictAdvice(
                     case GONE -> afterRemoval();
                     case SEVERAL -> amongSeveral();
                 });
-        choices.add("No instance will ever need the event, or should be started by it: discard this one.");
+        // The inbox can't link every copy, such as a corrected one with another deduplication key.
+        choices.add("The event was delivered another way to " + rightReceivers()
+                + ", or no instance will ever need it or should be started by it: discard this one.");
         return choices;
     }
 
@@ -76,7 +79,7 @@ record ConflictAdvice(
                 SEPARATE + "retry this one.",
                 "Same event, and the other reached the right instance: discard this one."
                         + " Correct any wrong content in your own systems.",
-                "Same event, but the other reached the wrong instance: " + RETRY
+                NEEDED + ", and the other reached the wrong instance: " + RETRY
                         + " Undo the other in your own systems.");
     }
 
@@ -94,26 +97,26 @@ record ConflictAdvice(
         // A waiting message is retried too: that renews its time to live, at whose end it may be discarded.
         boolean retry = !open && !other.heldBack();
         if (other.entered()) {
-            return List.of(separate, "Same event: " + FIRST_DISCARD);
+            return List.of(separate, NEEDED + ": " + FIRST_DISCARD + reachesAll());
         } else if (message.entered()) {
             return List.of(
                     separate,
-                    "Same event: discard this one, which was entered. Then " + (open ? "park and " : "")
-                            + "edit the other if it is wrong" + (retry ? ", or else retry it." : "."));
+                    NEEDED + ": discard this one, which was entered. Then " + (open ? "park and " : "")
+                            + "edit the other if it is wrong" + (retry ? ", or else retry it." : ".") + reachesAll());
         }
         return List.of(
                 separate,
-                "Same event, and the other is right: discard this one" + (retry ? ", and retry the other." : "."),
-                "Same event, and the other is wrong: " + FIRST_DISCARD);
+                NEEDED + ", and the other is right: discard this one"
+                        + (retry ? ", and retry the other." + reachesAll() : "."),
+                NEEDED + ", and the other is wrong: " + FIRST_DISCARD + reachesAll());
     }
 
     private List<String> afterDiscard() {
         // A discarded message keeps its deduplication key, unless it was entered.
         boolean blocksItsContent = others.stream().anyMatch(other -> !other.entered());
         return List.of(
-                "The event reached " + rightReceivers() + " another way, as by a corrected copy: discard this one.",
-                "This one is right, and the event is still needed: retry it.",
-                "This one is wrong, and the event is still needed: edit and retry it."
+                "This one is right, and the event is still needed: retry it." + reachesAll(),
+                "This one is wrong, and the event is still needed: edit and retry it." + reachesAll()
                         + (blocksItsContent
                                 ? " Don't make it an exact copy of the other, which would be discarded as a duplicate."
                                 : ""));
@@ -128,12 +131,15 @@ record ConflictAdvice(
     }
 
     private List<String> amongSeveral() {
-        List<String> choices = new ArrayList<>(List.of("No other message reports the same event: retry this one."));
-        if (gone || !complete || others.stream().anyMatch(other -> other.state() == MessageState.DONE)) {
+        boolean unlisted = gone || !complete;
+        List<String> choices = new ArrayList<>();
+        choices.add((unlisted ? "Your own systems show that no" : "No")
+                + " other message reports the same event: retry this one.");
+        if (unlisted || others.stream().anyMatch(other -> other.state() == MessageState.DONE)) {
             choices.add("Same event, and a copy reached " + rightReceivers() + ": discard this one. Also discard "
                     + OTHER_COPIES);
         }
-        choices.add("Same event, and it is still needed: keep one undelivered copy, a published one if you can,"
+        choices.add(NEEDED + ": keep one undelivered copy, a published one if you can,"
                 + " and among those a right one if there is one."
                 + " First discard " + OTHER_COPIES + " Only if that succeeds,"
                 + " edit the kept one if it is wrong (park it first if it is open),"

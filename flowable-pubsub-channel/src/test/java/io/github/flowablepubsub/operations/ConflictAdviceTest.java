@@ -44,8 +44,9 @@ class ConflictAdviceTest {
     private static final ChannelId BROADCASTS = new ChannelId("announced", "");
 
     private static final String SEPARATE = "Separate events";
-    private static final String OTHER_IS_RIGHT = "Same event, and the other is right";
-    private static final String OTHER_IS_WRONG = "Same event, and the other is wrong";
+    private static final String NOT_NEEDED = "The event was delivered another way";
+    private static final String OTHER_IS_RIGHT = "Same event, still needed, and the other is right";
+    private static final String OTHER_IS_WRONG = "Same event, still needed, and the other is wrong";
 
     /** What a choice can tell an operator to do. A condition such as "if it is wrong" is the operator's to check. */
     private static final Pattern STEP =
@@ -109,6 +110,11 @@ class ConflictAdviceTest {
                 .map(state -> Arguments.of(channel, state)));
     }
 
+    static Stream<Arguments> channelsAndEndsOfAnOriginal() {
+        return channels().flatMap(channel -> Stream.of(MessageState.PARKED, MessageState.DISCARDED)
+                .map(state -> Arguments.of(channel, state)));
+    }
+
     @ParameterizedTest
     @MethodSource("channels")
     void aCopyOfADeliveredMessageIsNotBookedAgain(ChannelId channel) {
@@ -143,7 +149,7 @@ class ConflictAdviceTest {
         follow(
                 corrected,
                 channel.equals(PAYMENTS)
-                        ? "Same event, but the other reached the wrong"
+                        ? "Same event, still needed, and the other reached the wrong"
                         : "Same event, and a listener");
 
         assertBooked(channel, "mistyped", "corrected");
@@ -241,18 +247,24 @@ class ConflictAdviceTest {
 
     /** The inbox can't link the corrected message, which has another deduplication key and came before the repeat. */
     @ParameterizedTest
-    @MethodSource("channels")
-    void aRepeatIsNotBooked_ifItsOriginalWasDiscardedInFavourOfACorrectedMessage(ChannelId channel) {
+    @MethodSource("channelsAndEndsOfAnOriginal")
+    void aRepeatIsNotBooked_ifACorrectedMessageHasReplacedItsOriginal(ChannelId channel, MessageState state) {
         startReceivers(channel, order);
         String original = reference;
-        leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
+        leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), state);
         reference += "-new";
         publish(channel, order, "corrected", "DONE");
         reference = original;
         long repeat = publish(channel, "mistyped-" + order, "mistyped again", "PARKED");
 
-        assertThat(diagnosis(repeat).cause()).contains("which was discarded");
-        follow(repeat, "The event reached");
+        assertThat(diagnosis(repeat).copies()).extracting(Diagnosis.Copy::state).containsExactly(state);
+        assertThat(diagnosis(repeat).choices())
+                .filteredOn(choice -> choice.contains("retry") && !choice.startsWith(SEPARATE))
+                .isNotEmpty()
+                .allSatisfy(choice -> assertThat(choice).contains("still needed"))
+                .allMatch(
+                        choice -> choice.contains("even one that has already received") == channel.equals(BROADCASTS));
+        follow(repeat, NOT_NEEDED);
 
         assertThat(message(repeat).state()).isEqualTo(MessageState.DISCARDED);
         assertBooked(channel, "corrected");
@@ -342,7 +354,7 @@ class ConflictAdviceTest {
         leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
         long copy = publish(channel, order, "second", "PARKED");
 
-        follow(copy, "No instance will ever need the event");
+        follow(copy, NOT_NEEDED);
         startReceivers(channel, order);
 
         assertThat(message(copy).state()).isEqualTo(MessageState.DISCARDED);
@@ -384,7 +396,7 @@ class ConflictAdviceTest {
         assertThat(diagnosis(third).nextStep())
                 .contains("a right one if there is one")
                 .doesNotContain("a copy reached");
-        follow(third, "Same event, and it is still needed");
+        follow(third, "Same event, still needed");
         startReceivers(channel, "next-" + order);
 
         assertThat(Stream.of(first, second).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
@@ -431,7 +443,7 @@ class ConflictAdviceTest {
         long second = publish(channel, order, "second", "PARKED");
         separateEvents.add(second);
 
-        follow(corrected, "Same event, and it is still needed");
+        follow(corrected, "Same event, still needed");
 
         assertThat(message(second).state()).isEqualTo(MessageState.PARKED);
         follow(second, SEPARATE);
@@ -460,6 +472,7 @@ class ConflictAdviceTest {
         assertThat(diagnosis(copy).cause())
                 .contains("Its last error names the first")
                 .doesNotContain("no longer");
+        assertThat(diagnosis(copy).nextStep()).startsWith("Your own systems show that no other message");
         assertThat(diagnosis(copy).nextStep()).contains("First discard the other undelivered copies");
         assertThat(message(copy).error()).contains("row " + first);
     }

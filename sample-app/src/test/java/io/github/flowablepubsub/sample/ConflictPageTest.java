@@ -123,7 +123,7 @@ class ConflictPageTest extends ConsoleFixture {
         long corrected = publish(PAID, "A-2001", "P-2", "09:40", MessageState.PARKED);
 
         assertThat(open(corrected, "misdelivered")).doesNotContain("Has received the other message");
-        assertThat(choice("Same event, but the other reached the wrong instance"))
+        assertThat(choice("Same event, still needed, and the other reached the wrong instance"))
                 .contains("retry this one");
         retry(corrected);
 
@@ -140,7 +140,7 @@ class ConflictPageTest extends ConsoleFixture {
         for (String button : List.of("Retry", "Edit and retry", "Deliver to this one")) {
             assertThat(dialogOf(button)).as(button).contains("The other message, for A-3010, " + WARNING);
         }
-        assertThat(choice("Same event, and the other is wrong")).contains("first discard the other");
+        assertThat(choice("Same event, still needed, and the other is wrong")).contains("first discard the other");
         press("Deliver to this one");
         browser.textWith("Only this receiver");
         browser.wholePictures("conflict-dialog");
@@ -209,7 +209,7 @@ class ConflictPageTest extends ConsoleFixture {
         long corrected = publish(REPRICED, "T-2", "R-2", "09:40", MessageState.PARKED);
 
         open(corrected, "broadcast-waiting");
-        assertThat(choice("Same event, and the other is wrong")).contains("first discard the other");
+        assertThat(choice("Same event, still needed, and the other is wrong")).contains("first discard the other");
         soon().until(() -> inbox.discard(message(mistyped).seen(), "erika", "typo") instanceof RepairResult.Done);
         open(corrected, "broadcast-discarded");
         assertThat(choice("This one is right")).contains("retry it");
