@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.migration.ActivityMigrationMapping;
 import org.flowable.engine.runtime.Execution;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -172,6 +173,26 @@ abstract class LookupContract {
 
     private static String alerted(Row row) {
         return "ID_ = " + row.id() + " and ALARMED_AT_ is not null and FAILED_SINCE_ is null";
+    }
+
+    @Test
+    void anEarlyMessageIsDeliveredOnce_afterAMigrationHasMovedItsInstanceToTheWait() {
+        channel(POLLING);
+        String instance = start("A");
+        Row shipped = send("shipped", "A", "WAITING");
+        lab.node.deployProcess(Models.chain(name, receive("shipped"), Models.userTask("invoice")));
+
+        lab.node
+                .engine
+                .getProcessMigrationService()
+                .createProcessInstanceMigrationBuilder()
+                .migrateToProcessDefinition(name, 2)
+                .addActivityMigrationMapping(ActivityMigrationMapping.createMappingFor("paid", "shipped"))
+                .migrate(instance);
+
+        assertThat(instanceOf(lab.done(shipped))).isEqualTo(instance);
+        assertThat(actions).containsExactly("shipped A");
+        assertThat(lab.tasks(instance)).isEqualTo(1);
     }
 
     @Test

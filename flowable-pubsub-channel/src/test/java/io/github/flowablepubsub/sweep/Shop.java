@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.sweep;
 
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
+import io.github.flowablepubsub.channel.Delivery;
+import io.github.flowablepubsub.channel.ReceivedMessage;
+import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -13,20 +16,32 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.cfg.StandaloneEventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigurator;
 
 /**
  * A test application: one node on a {@code FailingDatabase}, with an order process that records its received messages
  * in a variable.
  */
 final class Shop implements AutoCloseable {
+
+    /** The ways in which the inbound channel can be set up. */
+    enum Channel {
+        AFTER_STORE,
+        AFTER_CORRELATION,
+        /** Acks after storing, and delivers to plain receive tasks. */
+        LOOKUP
+    }
 
     static final String SUBSCRIPTION = "orders-sub";
 
@@ -40,8 +55,8 @@ final class Shop implements AutoCloseable {
     /** The {@code text} fields of the messages for which the process step must fail once. */
     final Set<String> flaky = ConcurrentHashMap.newKeySet();
 
-    Shop(Ack ack) {
-        this.ack = ack;
+    Shop(Channel channel) {
+        ack = channel == Channel.AFTER_CORRELATION ? Ack.AFTER_CORRELATION : Ack.AFTER_STORE;
         server.createTopic("dead-letters");
         server.createSubscription("dead-letters-sub", "dead-letters");
         server.createTopic("invoices");
@@ -60,9 +75,13 @@ final class Shop implements AutoCloseable {
             engine.setDataSource(failing.wrap(database.pool()));
             engine.setIdGenerator(new StrongUuidGenerator());
             engine.setBeans(Map.of("record", (JavaDelegate) this::recordMessage));
+            var events = new StandaloneEventRegistryEngineConfiguration();
+            events.setBeans(Map.of("lookup", (ReceiverLookup) this::find));
+            engine.setEventRegistryConfigurator(
+                    new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
         });
         hurryJobs();
-        deploy();
+        deploy(channel == Channel.LOOKUP);
     }
 
     /** Starts one node at a time, because Flowable's Spring beans find their engine through static maps. */
@@ -91,7 +110,7 @@ final class Shop implements AutoCloseable {
         executor.start();
     }
 
-    private void deploy() {
+    private void deploy(boolean lookup) {
         String policy = """
                 {"ack": "%s", "deduplication": {"key": "payload:text"} %s}"""
                 .formatted(
@@ -104,15 +123,31 @@ final class Shop implements AutoCloseable {
         Map<String, String> files = new HashMap<>();
         Stream.of("paid", "packed", "shipped", "corrected", "closed", "cancelled", "invoiced")
                 .forEach(event -> files.put(event + ".event", Models.event(event)));
-        files.put("orders.channel", Models.channel("orders", SUBSCRIPTION, policy, "{\"jsonField\": \"type\"}", ""));
+        String receiver = lookup ? ", \"receiverDelegateExpression\": \"${lookup}\"" : "";
+        files.put(
+                "orders.channel",
+                Models.channel("orders", SUBSCRIPTION, policy, "{\"jsonField\": \"type\"}", receiver));
         files.put("invoices.channel", Models.outbound("invoices", "{}"));
         node.deployEvents(files);
 
         Stream<String> waits = Stream.of("paid", "packed", "shipped", "corrected", "closed")
                 .filter(event -> ack == Ack.AFTER_STORE || !event.equals("corrected"))
-                .flatMap(event -> Stream.of(BillingLab.receive(event), Models.service("after-" + event, "record")));
+                .flatMap(event -> Stream.of(
+                        lookup ? "<receiveTask id=\"" + event + "\"/>" : BillingLab.receive(event),
+                        Models.service("after-" + event, "record")));
         Stream<String> end = Stream.of(Models.sendTask("send", "invoiced", "invoices", ""), Models.userTask("archive"));
         node.deployProcess(Models.chain("order", Stream.concat(waits, end).toArray(String[]::new)));
+    }
+
+    private Optional<Delivery> find(ReceivedMessage message) {
+        RuntimeService runtime = node.engine.getRuntimeService();
+        Map<String, Object> variables = Map.of("text", message.fields().get("text"));
+        return Optional.ofNullable(runtime.createExecutionQuery()
+                        .processInstanceBusinessKey((String) message.fields().get("auftragId"), true)
+                        .activityId(message.eventKey())
+                        .singleResult())
+                .map(waiting ->
+                        Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId(), variables)));
     }
 
     private void recordMessage(DelegateExecution execution) {

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.sweep.FailingDatabase.Call;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,15 +45,15 @@ class StatementSweepTest {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
     @ParameterizedTest
-    @EnumSource(Ack.class)
-    void everyGuaranteeHoldsWhicheverDatabaseCallFails(Ack ack) throws Exception {
-        List<List<Call>> calls = recordCalls(ack);
+    @EnumSource(Shop.Channel.class)
+    void everyGuaranteeHoldsWhicheverDatabaseCallFails(Shop.Channel channel) throws Exception {
+        List<List<Call>> calls = recordCalls(channel);
         Queue<Play> plays = new ConcurrentLinkedQueue<>(choosePlays(calls));
         int count = plays.size();
 
         ExecutorService threads = Executors.newFixedThreadPool(SHOPS);
         try {
-            Callable<Object> shop = Executors.callable(() -> playAll(ack, calls, plays));
+            Callable<Object> shop = Executors.callable(() -> playAll(channel, calls, plays));
             for (Future<Object> done : threads.invokeAll(Collections.nCopies(SHOPS, shop))) {
                 done.get();
             }
@@ -64,7 +63,7 @@ class StatementSweepTest {
 
         System.out.printf(
                 "Statement sweep, %s: calls per step %s, %d plays, %s of %s faults reached their call%n",
-                ack, calls.stream().map(List::size).toList(), count, injected, planned);
+                channel, calls.stream().map(List::size).toList(), count, injected, planned);
         assertThat(violations).isEmpty();
         assertThat(injected.get()).as("faults that reached their call").isGreaterThan(planned.get() / 2);
     }
@@ -73,8 +72,8 @@ class StatementSweepTest {
      * Runs the {@code Story} without a fault, and returns each step's database calls. A call by a periodic background
      * task is listed only for the first step in which it occurs.
      */
-    private List<List<Call>> recordCalls(Ack ack) {
-        try (Shop shop = new Shop(ack)) {
+    private List<List<Call>> recordCalls(Shop.Channel channel) {
+        try (Shop shop = new Shop(channel)) {
             newStory(shop).steps().forEach(step -> step.play().run()); // fills the caches
             Set<String> ofTimers = new HashSet<>();
             List<List<Call>> calls = new ArrayList<>();
@@ -106,9 +105,9 @@ class StatementSweepTest {
                 .toList();
     }
 
-    private void playAll(Ack ack, List<List<Call>> calls, Queue<Play> plays) {
+    private void playAll(Shop.Channel channel, List<List<Call>> calls, Queue<Play> plays) {
         while (!plays.isEmpty()) {
-            try (Shop shop = new Shop(ack)) {
+            try (Shop shop = new Shop(channel)) {
                 Play play = plays.poll();
                 while (play != null && holds(shop, calls, play)) { // after a violation, use a fresh Shop
                     play = plays.poll();
