@@ -22,6 +22,10 @@ record ConflictAdvice(
     private static final String FIRST_DISCARD =
             "first discard the other (not this one). Only if that succeeds, " + RETRY;
 
+    /** The other message may have expired or been discarded since the operator has loaded the advice. */
+    private static final String DISCARD_THIS =
+            "reload this page. If the other can still be delivered, discard this one";
+
     /** The other messages only share a deduplication key, so some of them may be no copies. */
     private static final String OTHER_COPIES =
             "the other undelivered copies, but no message that reports a separate event.";
@@ -79,7 +83,7 @@ record ConflictAdvice(
                 SEPARATE + "retry this one.",
                 "Same event, and the other reached the right instance: discard this one."
                         + " Correct any wrong content in your own systems.",
-                NEEDED + ", and the other reached the wrong instance: " + RETRY
+                NEEDED + ", and the other reached the wrong instance or none: " + RETRY
                         + " Undo the other in your own systems.");
     }
 
@@ -101,12 +105,12 @@ record ConflictAdvice(
         } else if (message.entered()) {
             return List.of(
                     separate,
-                    NEEDED + ": discard this one, which was entered. Then " + (open ? "park and " : "")
+                    NEEDED + ": " + DISCARD_THIS + ", which was entered. Then " + (open ? "park and " : "")
                             + "edit the other if it is wrong" + (retry ? ", or else retry it." : ".") + reachesAll());
         }
         return List.of(
                 separate,
-                NEEDED + ", and the other is right: discard this one"
+                NEEDED + ", and the other is right: " + DISCARD_THIS
                         + (retry ? ", and retry the other." + reachesAll() : "."),
                 NEEDED + ", and the other is wrong: " + FIRST_DISCARD + reachesAll());
     }
@@ -140,7 +144,7 @@ record ConflictAdvice(
                     + OTHER_COPIES);
         }
         choices.add(NEEDED + ": keep one undelivered copy, a published one if you can,"
-                + " and among those a right one if there is one."
+                + " and among those a right one if there is one. Check that it can still be delivered."
                 + " First discard " + OTHER_COPIES + " Only if that succeeds,"
                 + " edit the kept one if it is wrong (park it first if it is open),"
                 + " or else retry it if it is parked or waiting." + reachesAll());
@@ -148,10 +152,13 @@ record ConflictAdvice(
     }
 
     private String reachesAll() {
-        return broadcast
-                ? " That reaches all waiting listeners, even one that has already received a copy."
-                        + " Retry at most one copy."
-                : "";
+        if (!broadcast) {
+            return "";
+        }
+        boolean anyEntered = message.entered() || others.stream().anyMatch(InboxMessage::entered);
+        return " That reaches all waiting listeners, even one that has already received a copy."
+                + " Retry at most one copy."
+                + (anyEntered ? " An entered broadcast reaches only one listener." : "");
     }
 
     private String rightReceivers() {

@@ -222,6 +222,21 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
+    void theLastCopyIsKept_ifTheRightOneWasDiscardedAfterTheOperatorReadTheAdvice(ChannelId channel) {
+        long right = publish(channel, order, "first", "WAITING");
+        long wrong = publish(channel, order, "wrong", "PARKED");
+        Diagnosis read = diagnosis(wrong);
+        leave(right, MessageState.DISCARDED);
+        startReceivers(channel, order);
+
+        follow(wrong, read, OTHER_IS_RIGHT);
+        follow(wrong, "This one is wrong");
+
+        assertBooked(channel, "edited");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
     void theLastCopyIsBookedOnce_ifTheOtherWasDiscarded(ChannelId channel) {
         startReceivers(channel, order);
         leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
@@ -587,6 +602,19 @@ class ConflictAdviceTest {
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
     }
 
+    @Test
+    void theRetryOfAnEnteredBroadcastIsSaidToReachOneListener() {
+        String first = start("listening", "mistyped-" + order);
+        publish(BROADCASTS, "mistyped-" + order, "mistyped", "DONE");
+        long entry = enter(BROADCASTS, startReceivers(BROADCASTS, order).get(0), "PARKED");
+
+        assertThat(diagnosis(entry).copies().get(0).instances()).containsExactly(first);
+        assertThat(diagnosis(entry).nextStep()).contains("An entered broadcast reaches only one listener");
+        follow(entry, "Same event, and a listener still needs it");
+
+        assertThat(notes).containsExactly("mistyped", "entered");
+    }
+
     private void follow(long row, String situation) {
         follow(row, diagnosis(row), situation);
     }
@@ -598,6 +626,9 @@ class ConflictAdviceTest {
                 .toList();
         assertThat(choices).as("%s in: %s", situation, diagnosis.nextStep()).hasSize(1);
         String action = choices.get(0).substring(choices.get(0).indexOf(':'));
+        if (action.contains("reload this page") && !diagnosis(row).cause().contains("can still be delivered")) {
+            return;
+        }
         List<Long> others = diagnosis.copies().stream()
                 .filter(copy -> !action.contains("undelivered") || copy.state() != MessageState.DONE)
                 .map(Diagnosis.Copy::row)
