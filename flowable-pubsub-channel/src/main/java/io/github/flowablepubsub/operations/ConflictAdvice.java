@@ -19,10 +19,10 @@ record ConflictAdvice(
     private static final String SEPARATE = "Separate events, such as two instalments: ";
     private static final String NEEDED = "Same event, still needed";
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
-    private static final String FIRST_DISCARD =
-            "first discard the other (not this one). Only if that succeeds, " + RETRY;
 
-    /** The other message may have expired or been discarded since the operator has loaded the advice. */
+    // The message to keep may have expired or been discarded since the operator has loaded the advice.
+    private static final String DISCARD_OTHER = "reload this page. If this one is still parked,"
+            + " first discard the other (not this one). Only if that succeeds, " + RETRY;
     private static final String DISCARD_THIS =
             "reload this page. If the other can still be delivered, discard this one";
 
@@ -90,7 +90,8 @@ record ConflictAdvice(
     private List<String> afterBroadcast() {
         return List.of(
                 SEPARATE + "retry this one.",
-                "Same event, and no listener still needs it: discard this one.",
+                "Same event, and no listener still needs it, now or later, and no instance should be started by it:"
+                        + " discard this one.",
                 "Same event, and a listener still needs it: " + RETRY + reachesAll());
     }
 
@@ -100,19 +101,22 @@ record ConflictAdvice(
         boolean open = other.state() == MessageState.OPEN;
         // A waiting message is retried too: that renews its time to live, at whose end it may be discarded.
         boolean retry = !open && !other.heldBack();
-        if (other.entered()) {
-            return List.of(separate, NEEDED + ": " + FIRST_DISCARD + reachesAll());
+        if (other.entered() && message.entered()) {
+            return amongSeveral();
+        } else if (other.entered()) {
+            return List.of(separate, NEEDED + ": " + DISCARD_OTHER + reachesAll());
         } else if (message.entered()) {
             return List.of(
                     separate,
-                    NEEDED + ": " + DISCARD_THIS + ", which was entered. Then " + (open ? "park and " : "")
-                            + "edit the other if it is wrong" + (retry ? ", or else retry it." : ".") + reachesAll());
+                    NEEDED + ": " + (open ? "first park the other if it is wrong. Then " : "") + DISCARD_THIS
+                            + ", which was entered. Then edit the other if it is wrong"
+                            + (retry ? ", or else retry it." : ".") + reachesAll());
         }
         return List.of(
                 separate,
                 NEEDED + ", and the other is right: " + DISCARD_THIS
                         + (retry ? ", and retry the other." + reachesAll() : "."),
-                NEEDED + ", and the other is wrong: " + FIRST_DISCARD + reachesAll());
+                NEEDED + ", and the other is wrong: " + DISCARD_OTHER + reachesAll());
     }
 
     private List<String> afterDiscard() {

@@ -235,6 +235,35 @@ class ConflictAdviceTest {
         assertBooked(channel, "edited");
     }
 
+    @Test
+    void theLastCopyIsKept_ifAColleagueHasDiscardedTheParkedOneAfterTheOperatorReadTheAdvice() {
+        long wrong = publish(PAYMENTS, order, "wrong", "WAITING");
+        long right = publish(PAYMENTS, order, "right", "PARKED");
+        Diagnosis read = diagnosis(right);
+        leave(right, MessageState.DISCARDED);
+
+        follow(right, read, OTHER_IS_WRONG);
+
+        assertThat(message(wrong).state()).isEqualTo(MessageState.WAITING);
+    }
+
+    @Test
+    void theOperatorChoosesWhichOfTwoEnteredMessagesToKeep() {
+        String instance = start("billing", order);
+        String stranger = start("billing", "stranger-" + order);
+        inbox.pause(PAYMENTS, ChannelPause.Scope.DELIVERY, "erika", "maintenance");
+        long right = enter(PAYMENTS, instance, "OPEN");
+        order = "stranger-" + order;
+        long wrong = enter(PAYMENTS, stranger, "PARKED");
+        String advice = diagnosis(wrong).nextStep();
+        leave(wrong, MessageState.DISCARDED);
+        inbox.resume(PAYMENTS, "erika", "done");
+
+        assertThat(advice).contains("a right one if there is one", "Check that it can still be delivered");
+        awaitDelivery(right);
+        assertThat(bookings).containsExactly(message(right).correlationKey());
+    }
+
     @ParameterizedTest
     @MethodSource("channels")
     void theLastCopyIsBookedOnce_ifTheOtherWasDiscarded(ChannelId channel) {
@@ -530,9 +559,10 @@ class ConflictAdviceTest {
         whilePaused(PAYMENTS, () -> {
             act("retry this one", mistyped);
             long entry = enter(PAYMENTS, instance, "PARKED");
-            assertThat(diagnosis(entry).nextStep()).contains("park and edit the other");
+            assertThat(diagnosis(entry).nextStep()).contains("first park the other if it is wrong");
+            leave(mistyped, MessageState.PARKED);
             leave(entry, MessageState.DISCARDED);
-            act("edit the other", leave(mistyped, MessageState.PARKED));
+            act("edit the other", mistyped);
         });
 
         awaitDelivery(mistyped);
@@ -626,7 +656,7 @@ class ConflictAdviceTest {
                 .toList();
         assertThat(choices).as("%s in: %s", situation, diagnosis.nextStep()).hasSize(1);
         String action = choices.get(0).substring(choices.get(0).indexOf(':'));
-        if (action.contains("reload this page") && !diagnosis(row).cause().contains("can still be delivered")) {
+        if (action.contains("reload this page") && !stillHolds(row, action)) {
             return;
         }
         List<Long> others = diagnosis.copies().stream()
@@ -647,6 +677,13 @@ class ConflictAdviceTest {
                 return;
             }
         }
+    }
+
+    /** Returns whether the reloaded page shows that the message to keep can still be delivered. */
+    private boolean stillHolds(long row, String action) {
+        return action.contains("If this one is still parked")
+                ? message(row).state() == MessageState.PARKED
+                : diagnosis(row).cause().contains("can still be delivered");
     }
 
     /** Returns whether the action has succeeded. Unless its channel is paused, a retried message is delivered. */

@@ -107,7 +107,9 @@ class MessageEntryTest {
         var parked = lab.inbox.messageInState(real.get(0).messageId(), "PARKED");
         assertThat(draft.ifRealMessageComes()).contains("parked as a conflict, because other listeners");
         assertThat(service.diagnose(parked.id()).orElseThrow().nextStep())
-                .contains("Same event, and no listener still needs it: discard this one.")
+                .contains(
+                        "Same event, and no listener still needs it, now or later, and no instance should be started by it:"
+                                + " discard this one.")
                 .contains("reaches all waiting listeners, even one that has already received a copy.");
 
         service.retry(service.get(parked.id()).orElseThrow().seen(), "erika");

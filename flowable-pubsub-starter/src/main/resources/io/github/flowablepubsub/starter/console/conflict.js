@@ -72,7 +72,7 @@ export function warnOfCopies({ diagnosis }) {
         { class: "notice" },
         el("a", { href: "#/" + row }, "The other message"),
         correlationKey !== undefined && `, for ${keyText(correlationKey)},`,
-        " can still be delivered. If both report the same event, discard one of them first, or the event may be booked twice.",
+        " can still be delivered. If both report the same event, first discard the one that this page advises, or the event may be booked twice.",
       ),
     );
 }
