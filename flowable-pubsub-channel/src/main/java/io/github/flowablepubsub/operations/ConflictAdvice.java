@@ -83,7 +83,8 @@ record ConflictAdvice(
                 SEPARATE + "retry this one.",
                 "Same event, and the other reached the right instance: discard this one."
                         + " Correct any wrong content in your own systems.",
-                NEEDED + ", and the other reached the wrong instance or none: " + RETRY
+                NEEDED + ", and the other reached the wrong instance,"
+                        + " or your own systems show that it had no effect: " + RETRY
                         + " Undo the other in your own systems.");
     }
 
@@ -148,10 +149,11 @@ record ConflictAdvice(
                     + OTHER_COPIES);
         }
         choices.add(NEEDED + ": keep one undelivered copy, a published one if you can,"
-                + " and among those a right one if there is one. Check that it can still be delivered."
-                + " First discard " + OTHER_COPIES + " Only if that succeeds,"
-                + " edit the kept one if it is wrong (park it first if it is open),"
-                + " or else retry it if it is parked or waiting." + reachesAll());
+                + " and among those a right one if there is one."
+                + " Check that it can still be delivered, and park it if it is wrong and open."
+                + " Then discard " + OTHER_COPIES
+                + " Only if that succeeds, and no copy has meanwhile reached " + rightReceivers() + ","
+                + " edit the kept one if it is wrong, or else retry it if it is parked or waiting." + reachesAll());
         return choices;
     }
 

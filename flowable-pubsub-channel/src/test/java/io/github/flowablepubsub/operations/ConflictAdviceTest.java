@@ -438,7 +438,8 @@ class ConflictAdviceTest {
 
         assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(first, second);
         assertThat(diagnosis(third).nextStep())
-                .contains("a right one if there is one")
+                .contains("a right one if there is one", "no copy has meanwhile reached")
+                .containsSubsequence("park it if it is wrong and open", "discard the other undelivered copies")
                 .doesNotContain("a copy reached");
         follow(third, "Same event, still needed");
         startReceivers(channel, "next-" + order);
@@ -517,7 +518,7 @@ class ConflictAdviceTest {
                 .contains("Its last error names the first")
                 .doesNotContain("no longer");
         assertThat(diagnosis(copy).nextStep()).startsWith("Your own systems show that no other message");
-        assertThat(diagnosis(copy).nextStep()).contains("First discard the other undelivered copies");
+        assertThat(diagnosis(copy).nextStep()).contains("Then discard the other undelivered copies");
         assertThat(message(copy).error()).contains("row " + first);
     }
 
