@@ -10,6 +10,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -45,12 +46,16 @@ class ChannelFixAdviceTest {
         deployChannel("'messageNames': {'placed': '%s'}".formatted(Models.MESSAGE));
         List<String> orders = List.of("1", "2", "3");
         orders.forEach(order -> publish("placed", order, "DONE"));
-        List<InboxTable.Row> backlog = orders.stream()
+        // The old type of this order was dropped, so its new type is the last copy.
+        String dropped = "0";
+        List<InboxTable.Row> backlog = Stream.concat(orders.stream(), Stream.of(dropped))
                 .map(order -> publish("placedV2", order, "WAITING"))
                 .toList();
 
         for (InboxTable.Row row : backlog) {
-            if (advice(row).contains("first discard those that the publisher has also sent as another event")) {
+            boolean spared = row.equals(backlog.get(orders.size()))
+                    && advice(row).contains("whose copy under another event was delivered or can still be delivered");
+            if (advice(row).contains("first discard those") && !spared) {
                 Lab.eventually(
                         "discarded",
                         () -> inbox.discard(message(row).seen(), "erika", "sent twice") instanceof RepairResult.Done);
@@ -62,7 +67,7 @@ class ChannelFixAdviceTest {
         Lab.eventually("the backlog is finished", () -> backlog.stream()
                 .allMatch(row -> message(row).state().successors().isEmpty()));
 
-        assertThat(bills).containsExactly("1", "2", "3", "4");
+        assertThat(bills).containsExactlyInAnyOrder(dropped, "1", "2", "3", "4");
     }
 
     @Test
