@@ -54,7 +54,7 @@ class ChannelFixAdviceTest {
 
         for (InboxTable.Row row : backlog) {
             boolean spared = row.equals(backlog.get(orders.size()))
-                    && advice(row).contains("whose copy under another event was delivered or can still be delivered");
+                    && advice(row).contains("has reached, or can still reach, the instance that they are meant for");
             if (advice(row).contains("first discard those") && !spared) {
                 Lab.eventually(
                         "discarded",
