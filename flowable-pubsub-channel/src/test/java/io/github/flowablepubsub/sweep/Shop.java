@@ -74,9 +74,11 @@ final class Shop implements AutoCloseable {
         node = startNode(database, settings, engine -> {
             engine.setDataSource(failing.wrap(database.pool()));
             engine.setIdGenerator(new StrongUuidGenerator());
-            engine.setBeans(Map.of("record", (JavaDelegate) this::recordMessage));
+            Map<Object, Object> beans =
+                    Map.of("record", (JavaDelegate) this::recordMessage, "lookup", (ReceiverLookup) this::find);
+            engine.setBeans(beans);
             var events = new StandaloneEventRegistryEngineConfiguration();
-            events.setBeans(Map.of("lookup", (ReceiverLookup) this::find));
+            events.setBeans(beans);
             engine.setEventRegistryConfigurator(
                     new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
         });
