@@ -116,8 +116,12 @@ final class ClaimedMessage {
     }
 
     /** Returns whether the message may be delivered now, because no older message with its order key must go first. */
-    boolean isNext(InboxSession session, LaneOrder order) {
-        return order.isNext(row, older -> mayHaveReceiver(session, older));
+    boolean isNext(InboxSession session, LaneOrder order, RunningDeliveries.Running running) {
+        return order.isNext(
+                row,
+                older -> channel.config().hasLookup()
+                        ? running.askAboutOlder(older.id(), () -> mayHaveReceiver(session, older))
+                        : mayHaveReceiver(session, older));
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -190,6 +191,30 @@ public final class RunningDeliveries {
         synchronized void beginSteps() {
             inSteps = true;
             timeoutFrom = System.nanoTime();
+        }
+
+        /**
+         * Asks the look-up about an older message, under a timeout of its own. With a shared timeout, two slow look-ups
+         * would roll this delivery back forever, while the older message's own attempt never fails.
+         *
+         * @throws OlderGoesFirstException if the look-up returns only after that timeout
+         */
+        boolean askAboutOlder(long olderRow, BooleanSupplier hasReceiver) {
+            long usedNanos = System.nanoTime() - timeoutFrom;
+            if (!restartTimeout(0)) {
+                throw new DeliveryTimeoutException(timeout);
+            }
+            boolean answer = hasReceiver.getAsBoolean();
+            if (!restartTimeout(usedNanos)) {
+                throw new OlderGoesFirstException(olderRow, new DeliveryTimeoutException(timeout));
+            }
+            return answer;
+        }
+
+        /** Restarts the timeout with a part of it used up. Returns false if it has already fired. */
+        private synchronized boolean restartTimeout(long usedNanos) {
+            timeoutFrom = System.nanoTime() - usedNanos;
+            return !timedOut;
         }
 
         /**

@@ -9,42 +9,86 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests which message the delivery timeout fails, when a look-up is also asked about an older, waiting message. */
 @Tag("extended")
 class LookupTimeoutTest {
 
-    private final AtomicBoolean hangs = new AtomicBoolean();
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final ReceiverLookup lookup = message -> {
-        if (message.eventKey().equals("paid")) {
-            return Optional.of(Delivery.of(() -> {}));
-        } else if (hangs.get()) {
-            hang();
-        }
-        return Optional.empty();
-    };
+    private final AtomicInteger bookings = new AtomicInteger();
 
-    private static void hang() {
-        try {
-            new CountDownLatch(1).await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    private Runnable olderLookup = () -> {};
+    private Runnable newerLookup = () -> {};
+    private Runnable action = bookings::incrementAndGet;
 
     @Test
     void aLookupThatHangsForAnOlderMessageTimesThatMessageOut_notTheNewerOne() {
+        olderLookup = () -> sleep(Duration.ofDays(1));
+
+        assertOnlyTheOlderTimedOut(publishBoth(TIMEOUT));
+    }
+
+    @Test
+    void aLookupThatIgnoresTheInterruptTimesTheOlderMessageOutToo() {
+        olderLookup = () -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        };
+
+        assertOnlyTheOlderTimedOut(publishBoth(TIMEOUT));
+    }
+
+    @Test
+    void twoLookupsThatExceedTheTimeoutOnlyTogetherDoNotBlockTheirKey() {
+        olderLookup = () -> sleep(Duration.ofSeconds(4));
+        newerLookup = olderLookup;
+
+        assertThat(publishBoth(Duration.ofSeconds(7)).get(1).state()).isEqualTo("DONE");
+        assertThat(bookings).hasValue(1);
+    }
+
+    @Test
+    void aMessagesLookupAndActionShareOneTimeout_alsoBehindAnOlderMessage() {
+        newerLookup = () -> sleep(Duration.ofMillis(2800));
+        action = newerLookup;
+
+        List<Row> rows = publishBoth(TIMEOUT);
+
+        assertThat(rows.get(1).state()).isEqualTo("PARKED");
+        assertThat(rows.get(1).error()).contains("The delivery exceeded");
+    }
+
+    private void assertOnlyTheOlderTimedOut(List<Row> rows) {
+        assertThat(rows).extracting(Row::state).containsExactly("PARKED", "DONE");
+        assertThat(rows.get(0).error()).contains("The delivery exceeded");
+        assertThat(bookings).hasValue(1);
+    }
+
+    /** Publishes an early message, and then one that has a receiver. Returns their rows once the second has ended. */
+    private List<Row> publishBoth(Duration timeout) {
+        AtomicBoolean olderWaits = new AtomicBoolean();
+        ReceiverLookup lookup = message -> {
+            if (message.eventKey().equals("paid")) {
+                newerLookup.run();
+                return Optional.of(Delivery.of(action));
+            } else if (olderWaits.get()) {
+                olderLookup.run();
+            }
+            return Optional.empty();
+        };
         try (Lab lab = Lab.start(
-                TestDatabase.H2.create(),
-                Map.of("lookup", lookup),
-                settings -> settings.setDeliveryTimeout(Duration.ofSeconds(3)))) {
+                TestDatabase.H2.create(), Map.of("lookup", lookup), settings -> settings.setDeliveryTimeout(timeout))) {
             lab.server.createSubscription("orders-sub", lab.server.createTopic("orders"));
             String channel = Models.channel(
                     "orders",
@@ -58,7 +102,7 @@ class LookupTimeoutTest {
                     "cancelled.event", Models.event("cancelled")));
             String older = lab.publish("orders", "{\"type\": \"cancelled\", \"auftragId\": \"A\"}");
             lab.inbox.messageInState(older, "WAITING");
-            hangs.set(true);
+            olderWaits.set(true);
 
             lab.publish("orders", "{\"type\": \"paid\", \"auftragId\": \"A\"}");
 
@@ -68,8 +112,16 @@ class LookupTimeoutTest {
                                     .rows("EVENT_KEY_ = 'paid' and STATE_ <> 'OPEN'")
                                     .size()
                             == 1);
-            assertThat(lab.inbox.rows()).extracting(Row::state).containsExactly("PARKED", "DONE");
-            assertThat(lab.inbox.rows().get(0).error()).contains("The delivery exceeded");
+            return lab.inbox.rows();
+        }
+    }
+
+    /** Lets time pass, because the timeout runs on the real clock. */
+    private static void sleep(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 }
