@@ -18,6 +18,7 @@ record ConflictAdvice(
 
     private static final String SEPARATE = "Separate events, such as two instalments: ";
     private static final String NEEDED = "Same event, still needed";
+    private static final String BROADCAST_NEEDED = "a listener still needs it, or an instance should be started by it";
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
 
     // The message to keep may have expired or been discarded since the operator has loaded the advice.
@@ -56,7 +57,9 @@ record ConflictAdvice(
         return (broadcast ? "This broadcast" : "It") + " may be a copy of "
                 + switch (situation()) {
                     case DELIVERED -> "another message, which was delivered.";
-                    case DELIVERABLE -> "another message, which can still be delivered.";
+                    case DELIVERABLE ->
+                        "another message, which can still be delivered"
+                                + (others.get(0).entered() ? " unless its wait has ended." : ".");
                     case DISCARDED -> "another message, which was discarded.";
                     case GONE -> "another message, whose outcome is no longer known.";
                     case SEVERAL -> "other messages.";
@@ -93,7 +96,7 @@ record ConflictAdvice(
                 SEPARATE + "retry this one.",
                 "Same event, and no listener still needs it, now or later, and no instance should be started by it:"
                         + " discard this one.",
-                "Same event, and a listener still needs it: " + RETRY + reachesAll());
+                "Same event, and " + BROADCAST_NEEDED + ": " + RETRY + reachesAll());
     }
 
     /** A published message is kept rather than an entered one, which can't be delivered once its wait has ended. */
@@ -110,13 +113,13 @@ record ConflictAdvice(
             return List.of(
                     separate,
                     NEEDED + ": " + (open ? "first park the other if it is wrong. Then " : "") + DISCARD_THIS
-                            + ", which was entered. Then edit the other if it is wrong"
+                            + ", which was entered. Only if that succeeds, edit the other if it is wrong"
                             + (retry ? ", or else retry it." : ".") + reachesAll());
         }
         return List.of(
                 separate,
                 NEEDED + ", and the other is right: " + DISCARD_THIS
-                        + (retry ? ", and retry the other." + reachesAll() : "."),
+                        + (retry ? ". Only if that succeeds, retry the other." + reachesAll() : "."),
                 NEEDED + ", and the other is wrong: " + DISCARD_OTHER + reachesAll());
     }
 
@@ -134,9 +137,9 @@ record ConflictAdvice(
     private List<String> afterRemoval() {
         return List.of(
                 SEPARATE + "retry this one.",
-                "Same event, and your own systems show that " + rightReceivers() + " got it: discard this one.",
-                "Same event, and they show that " + (broadcast ? "a listener" : "the right instance")
-                        + " still needs it: " + RETRY + reachesAll());
+                "Same event, and your own systems show that it reached " + rightReceivers() + ": discard this one.",
+                "Same event, and they show that " + (broadcast ? BROADCAST_NEEDED : "the right instance still needs it")
+                        + ": " + RETRY + reachesAll());
     }
 
     private List<String> amongSeveral() {
@@ -168,6 +171,6 @@ record ConflictAdvice(
     }
 
     private String rightReceivers() {
-        return broadcast ? "all listeners" : "the right instance";
+        return broadcast ? "all listeners and start events that need it now or later" : "the right instance";
     }
 }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the advice that operators see for a conflicting duplicate (same deduplication key, different body). Each test
@@ -247,6 +248,46 @@ class ConflictAdviceTest {
         assertThat(message(wrong).state()).isEqualTo(MessageState.WAITING);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOtherCopyIsNotRetried_ifAColleagueDeliversThisOneJustBeforeItsDiscard(boolean entered) {
+        String instance = start("billing", order);
+        long other = leave(publish(PAYMENTS, "mistyped-" + order, "first", "WAITING"), MessageState.PARKED);
+        long copy = entered ? enter(PAYMENTS, instance, "PARKED") : publish(PAYMENTS, order, "second", "PARKED");
+
+        follow(
+                copy,
+                diagnosis(copy),
+                entered ? "Same event, still needed" : OTHER_IS_RIGHT,
+                () -> act("retry this one", copy));
+
+        assertThat(message(other).state()).isEqualTo(MessageState.PARKED);
+        assertBooked(PAYMENTS, entered ? "entered" : "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBroadcastIsKeptForALaterListener(boolean removed) {
+        String early = start("listening", order);
+        long delivered = publish(BROADCASTS, order, "first", "DONE");
+        long copy = publish(BROADCASTS, order, "second", "PARKED");
+        if (removed) {
+            remove(delivered);
+        } else {
+            publish(BROADCASTS, order, "third", "PARKED");
+        }
+
+        assertThat(diagnosis(copy).choices())
+                .filteredOn(choice -> choice.contains(": discard this one"))
+                .hasSize(2)
+                .allSatisfy(choice -> assertThat(choice).contains("start events that need it now or later"));
+        lab.node.engine.getRuntimeService().deleteProcessInstance(early, "finished");
+        start("listening", order);
+        follow(copy, removed ? "Same event, and they show" : "Same event, still needed");
+
+        assertThat(notes).containsExactly("first", "second");
+    }
+
     @Test
     void theOperatorChoosesWhichOfTwoEnteredMessagesToKeep() {
         String instance = start("billing", order);
@@ -255,10 +296,12 @@ class ConflictAdviceTest {
         long right = enter(PAYMENTS, instance, "OPEN");
         order = "stranger-" + order;
         long wrong = enter(PAYMENTS, stranger, "PARKED");
+        String cause = diagnosis(wrong).cause();
         String advice = diagnosis(wrong).nextStep();
         leave(wrong, MessageState.DISCARDED);
         inbox.resume(PAYMENTS, "erika", "done");
 
+        assertThat(cause).contains("unless its wait has ended");
         assertThat(advice).contains("a right one if there is one", "Check that it can still be delivered");
         awaitDelivery(right);
         assertThat(bookings).containsExactly(message(right).correlationKey());
@@ -650,8 +693,12 @@ class ConflictAdviceTest {
         follow(row, diagnosis(row), situation);
     }
 
-    /** Takes the one choice that begins with the given words, and does what it says, in its order. */
     private void follow(long row, Diagnosis diagnosis, String situation) {
+        follow(row, diagnosis, situation, () -> {});
+    }
+
+    /** Takes the one choice that begins with the given words, and does what it says, in its order. */
+    private void follow(long row, Diagnosis diagnosis, String situation, Runnable beforeTheFirstAction) {
         List<String> choices = diagnosis.choices().stream()
                 .filter(choice -> choice.startsWith(situation))
                 .toList();
@@ -665,6 +712,7 @@ class ConflictAdviceTest {
                 .map(Diagnosis.Copy::row)
                 .filter(other -> !action.contains("separate event") || !separateEvents.contains(other))
                 .toList();
+        beforeTheFirstAction.run();
         Matcher step = STEP.matcher(action);
         while (step.find()) {
             String words = step.group().toLowerCase(Locale.ROOT);
