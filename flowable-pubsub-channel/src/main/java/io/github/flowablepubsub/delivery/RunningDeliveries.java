@@ -150,6 +150,7 @@ public final class RunningDeliveries {
         private final Thread thread = Thread.currentThread();
         private final EntityCache entities = Context.getCommandContext().getSession(EntityCache.class);
         private volatile long timeoutFrom = start;
+        private long markFrom = start;
         private volatile boolean stuck;
         private volatile @Nullable String activity;
         private boolean inProcess;
@@ -191,6 +192,7 @@ public final class RunningDeliveries {
         synchronized void beginSteps() {
             inSteps = true;
             timeoutFrom = System.nanoTime();
+            markFrom = timeoutFrom;
         }
 
         /**
@@ -246,7 +248,7 @@ public final class RunningDeliveries {
 
         private synchronized boolean needsMark() {
             boolean locking = locks.wereRequested() && !inSteps;
-            return !locking && !markTried && System.nanoTime() - timeoutFrom > MARK_AFTER.toNanos();
+            return !locking && !markTried && System.nanoTime() - markFrom > MARK_AFTER.toNanos();
         }
 
         /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.channel.Delivery;
 import io.github.flowablepubsub.channel.ReceiverLookup;
+import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -27,6 +28,8 @@ class LookupTimeoutTest {
 
     private final AtomicInteger bookings = new AtomicInteger();
 
+    private int olderEvents = 1;
+    private InboxTable inbox;
     private Runnable olderLookup = () -> {};
     private Runnable newerLookup = () -> {};
     private Runnable action = bookings::incrementAndGet;
@@ -35,7 +38,7 @@ class LookupTimeoutTest {
     void aLookupThatHangsForAnOlderMessageTimesThatMessageOut_notTheNewerOne() {
         olderLookup = () -> sleep(Duration.ofDays(1));
 
-        assertOnlyTheOlderTimedOut(publishBoth(TIMEOUT));
+        assertOnlyTheOlderTimedOut(publishAll(TIMEOUT));
     }
 
     @Test
@@ -46,7 +49,7 @@ class LookupTimeoutTest {
             }
         };
 
-        assertOnlyTheOlderTimedOut(publishBoth(TIMEOUT));
+        assertOnlyTheOlderTimedOut(publishAll(TIMEOUT));
     }
 
     @Test
@@ -54,7 +57,7 @@ class LookupTimeoutTest {
         olderLookup = () -> sleep(Duration.ofSeconds(4));
         newerLookup = olderLookup;
 
-        assertThat(publishBoth(Duration.ofSeconds(7)).get(1).state()).isEqualTo("DONE");
+        assertThat(publishAll(Duration.ofSeconds(7)).get(1).state()).isEqualTo("DONE");
         assertThat(bookings).hasValue(1);
     }
 
@@ -63,10 +66,28 @@ class LookupTimeoutTest {
         newerLookup = () -> sleep(Duration.ofMillis(2800));
         action = newerLookup;
 
-        List<Row> rows = publishBoth(TIMEOUT);
+        List<Row> rows = publishAll(TIMEOUT);
 
         assertThat(rows.get(1).state()).isEqualTo("PARKED");
         assertThat(rows.get(1).error()).contains("The delivery exceeded");
+    }
+
+    @Test
+    void manyShortLookupsOfOlderMessagesMarkTheDeliveryAsLongRunning() {
+        AtomicBoolean marked = new AtomicBoolean();
+        olderEvents = 30;
+        olderLookup = () -> {
+            if (!marked.get()) {
+                sleep(Duration.ofMillis(500));
+                marked.set(!inbox.rows("EVENT_KEY_ = 'paid' and REASON_ = 'IN_WORK'")
+                        .isEmpty());
+            }
+        };
+
+        publishAll(Duration.ZERO);
+
+        assertThat(marked).isTrue();
+        assertThat(bookings).hasValue(1);
     }
 
     private void assertOnlyTheOlderTimedOut(List<Row> rows) {
@@ -75,8 +96,8 @@ class LookupTimeoutTest {
         assertThat(bookings).hasValue(1);
     }
 
-    /** Publishes an early message, and then one that has a receiver. Returns their rows once the second has ended. */
-    private List<Row> publishBoth(Duration timeout) {
+    /** Publishes the early messages, and then one that has a receiver. Returns all rows once that one has ended. */
+    private List<Row> publishAll(Duration timeout) {
         AtomicBoolean olderWaits = new AtomicBoolean();
         ReceiverLookup lookup = message -> {
             if (message.eventKey().equals("paid")) {
@@ -98,10 +119,14 @@ class LookupTimeoutTest {
                     ", 'receiverDelegateExpression': '${lookup}'");
             lab.node.deployEvents(Map.of(
                     "orders.channel", channel.replace('\'', '"'),
-                    "paid.event", Models.event("paid"),
-                    "cancelled.event", Models.event("cancelled")));
-            String older = lab.publish("orders", "{\"type\": \"cancelled\", \"auftragId\": \"A\"}");
-            lab.inbox.messageInState(older, "WAITING");
+                    "paid.event", Models.event("paid")));
+            inbox = lab.inbox;
+            for (int i = 0; i < olderEvents; i++) {
+                String event = "early" + i;
+                lab.node.deployEvents(Map.of(event + ".event", Models.event(event)));
+                String older = lab.publish("orders", "{\"type\": \"%s\", \"auftragId\": \"A\"}".formatted(event));
+                lab.inbox.messageInState(older, "WAITING");
+            }
             olderWaits.set(true);
 
             lab.publish("orders", "{\"type\": \"paid\", \"auftragId\": \"A\"}");
