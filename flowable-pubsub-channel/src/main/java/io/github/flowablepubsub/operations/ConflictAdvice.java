@@ -18,7 +18,6 @@ record ConflictAdvice(
 
     private static final String SEPARATE = "Separate events, such as two instalments: ";
     private static final String NEEDED = "Same event, still needed";
-    private static final String BROADCAST_NEEDED = "a listener still needs it, or an instance should be started by it";
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
 
     // The message to keep may have expired or been discarded since the operator has loaded the advice.
@@ -78,6 +77,8 @@ record ConflictAdvice(
         // The inbox can't link every copy, such as a corrected one with another deduplication key.
         choices.add("The event was delivered another way to " + rightReceivers()
                 + ", or no instance will ever need it or should be started by it: discard this one.");
+        choices.add("You know of an undelivered copy that is not listed here:"
+                + " follow \"Resolve a conflict\" in the manual instead.");
         return choices;
     }
 
@@ -96,7 +97,7 @@ record ConflictAdvice(
                 SEPARATE + "retry this one.",
                 "Same event, and no listener still needs it, now or later, and no instance should be started by it:"
                         + " discard this one.",
-                "Same event, and " + BROADCAST_NEEDED + ": " + RETRY + reachesAll());
+                "Same event, and " + stillNeeded() + ": " + RETRY + reachesAll());
     }
 
     /** A published message is kept rather than an entered one, which can't be delivered once its wait has ended. */
@@ -127,6 +128,7 @@ record ConflictAdvice(
         // A discarded message keeps its deduplication key, unless it was entered.
         boolean blocksItsContent = others.stream().anyMatch(other -> !other.entered());
         return List.of(
+                SEPARATE + "retry this one.",
                 "This one is right, and the event is still needed: retry it." + reachesAll(),
                 "This one is wrong, and the event is still needed: edit and retry it." + reachesAll()
                         + (blocksItsContent
@@ -138,8 +140,7 @@ record ConflictAdvice(
         return List.of(
                 SEPARATE + "retry this one.",
                 "Same event, and your own systems show that it reached " + rightReceivers() + ": discard this one.",
-                "Same event, and they show that " + (broadcast ? BROADCAST_NEEDED : "the right instance still needs it")
-                        + ": " + RETRY + reachesAll());
+                "Same event, and they show that " + stillNeeded() + ": " + RETRY + reachesAll());
     }
 
     private List<String> amongSeveral() {
@@ -168,6 +169,11 @@ record ConflictAdvice(
         return " That reaches all waiting listeners, even one that has already received a copy."
                 + " Retry at most one copy."
                 + (anyEntered ? " An entered broadcast reaches only one listener." : "");
+    }
+
+    private String stillNeeded() {
+        return (broadcast ? "a listener" : "the right instance")
+                + " still needs it, now or later, or an instance should be started by it";
     }
 
     private String rightReceivers() {

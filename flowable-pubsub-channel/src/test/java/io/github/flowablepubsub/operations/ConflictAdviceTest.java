@@ -289,6 +289,37 @@ class ConflictAdviceTest {
     }
 
     @Test
+    void aPaymentIsBookedOnce_ifAnUnlistedCopyWaitsUnderAnotherReference() {
+        long wrong = publish(PAYMENTS, order, "wrong", "WAITING");
+        long corrected = publish(PAYMENTS, order, "corrected", "PARKED");
+        reference += "-new";
+        long unlisted = publish(PAYMENTS, order, "sent again", "WAITING");
+
+        assertThat(diagnosis(corrected).copies())
+                .extracting(Diagnosis.Copy::row)
+                .containsExactly(wrong);
+        assertThat(diagnosis(corrected).nextStep()).containsSubsequence("not listed here", "Resolve a conflict");
+        // The manual's steps for several copies.
+        leave(wrong, MessageState.DISCARDED);
+        leave(unlisted, MessageState.DISCARDED);
+        startReceivers(PAYMENTS, order);
+        act("retry this one", corrected);
+
+        assertBooked(PAYMENTS, "corrected");
+    }
+
+    @Test
+    void aSecondInstalmentIsBooked_ifTheFirstWasDiscarded() {
+        leave(publish(PAYMENTS, order, "first", "WAITING"), MessageState.DISCARDED);
+        long second = publish(PAYMENTS, order, "second", "PARKED");
+        startReceivers(PAYMENTS, order);
+
+        follow(second, SEPARATE);
+
+        assertBooked(PAYMENTS, "second");
+    }
+
+    @Test
     void theOperatorChoosesWhichOfTwoEnteredMessagesToKeep() {
         String instance = start("billing", order);
         String stranger = start("billing", "stranger-" + order);
