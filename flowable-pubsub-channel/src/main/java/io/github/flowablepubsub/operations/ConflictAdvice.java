@@ -21,8 +21,8 @@ record ConflictAdvice(
     private static final String RETRY = "retry this one, or edit it if it is wrong.";
 
     // The message to keep may have expired or been discarded since the operator has loaded the advice.
-    private static final String DISCARD_OTHER = "reload this page. If this one is still parked,"
-            + " first discard the other (not this one). Only if that succeeds, " + RETRY;
+    private static final String DISCARD_OTHER =
+            "reload this page. If this one is still parked," + " first discard the other (not this one).";
     private static final String DISCARD_THIS =
             "reload this page. If the other can still be delivered, discard this one";
 
@@ -109,19 +109,19 @@ record ConflictAdvice(
         if (other.entered() && message.entered()) {
             return amongSeveral();
         } else if (other.entered()) {
-            return List.of(separate, NEEDED + ": " + DISCARD_OTHER + reachesAll());
+            return List.of(separate, NEEDED + ": " + DISCARD_OTHER + onlyThen() + RETRY + reachesAll());
         } else if (message.entered()) {
             return List.of(
                     separate,
                     NEEDED + ": " + (open ? "first park the other if it is wrong. Then " : "") + DISCARD_THIS
-                            + ", which was entered. Only if that succeeds, edit the other if it is wrong"
+                            + ", which was entered." + onlyThen() + "edit the other if it is wrong"
                             + (retry ? ", or else retry it." : ".") + reachesAll());
         }
         return List.of(
                 separate,
                 NEEDED + ", and the other is right: " + DISCARD_THIS
-                        + (retry ? ". Only if that succeeds, retry the other." + reachesAll() : "."),
-                NEEDED + ", and the other is wrong: " + DISCARD_OTHER + reachesAll());
+                        + (retry ? "." + onlyThen() + "retry the other." + reachesAll() : "."),
+                NEEDED + ", and the other is wrong: " + DISCARD_OTHER + onlyThen() + RETRY + reachesAll());
     }
 
     private List<String> afterDiscard() {
@@ -156,9 +156,14 @@ record ConflictAdvice(
                 + " and among those a right one if there is one."
                 + " Check that it can still be delivered, and park it if it is wrong and open."
                 + " Then discard " + OTHER_COPIES
-                + " Only if that succeeds, and no copy has meanwhile reached " + rightReceivers() + ","
-                + " edit the kept one if it is wrong, or else retry it if it is parked or waiting." + reachesAll());
+                + onlyThen()
+                + "edit the kept one if it is wrong, or else retry it if it is parked or waiting." + reachesAll());
         return choices;
+    }
+
+    /** Returns the condition of every retry or edit that follows a discard. */
+    private String onlyThen() {
+        return " Only if that succeeds, and no copy has meanwhile reached " + rightReceivers() + ", ";
     }
 
     private String reachesAll() {

@@ -749,7 +749,8 @@ class ConflictAdviceTest {
             String words = step.group().toLowerCase(Locale.ROOT);
             for (long target : words.endsWith("the other") ? others : List.of(row)) {
                 if (!act(words, target)) {
-                    assertThat(action.substring(step.end())).contains("Only if that succeeds");
+                    assertThat(action.substring(step.end()))
+                            .contains("Only if that succeeds, and no copy has meanwhile reached");
                     return;
                 }
             }
