@@ -77,8 +77,10 @@ record ConflictAdvice(
         // The inbox can't link every copy, such as a corrected one with another deduplication key.
         choices.add("The event was delivered another way to " + rightReceivers()
                 + ", or no instance will ever need it or should be started by it: discard this one.");
-        choices.add("You know of an undelivered copy that is not listed here:"
-                + " follow \"Resolve a conflict\" in the manual instead.");
+        boolean anyEntered = message.entered() || others.stream().anyMatch(InboxMessage::entered);
+        choices.add("You know of an undelivered copy that is not listed here"
+                + (anyEntered ? ", or only an entered copy is right and you may not edit messages" : "")
+                + ": follow \"Resolve a conflict\" in the manual instead.");
         return choices;
     }
 
@@ -170,10 +172,8 @@ record ConflictAdvice(
         if (!broadcast) {
             return "";
         }
-        boolean anyEntered = message.entered() || others.stream().anyMatch(InboxMessage::entered);
         return " That reaches all waiting listeners, even one that has already received a copy."
-                + " Retry at most one copy."
-                + (anyEntered ? " An entered broadcast reaches only one listener." : "");
+                + " Retry at most one copy. An entered broadcast reaches only one listener.";
     }
 
     private String stillNeeded() {

@@ -320,6 +320,20 @@ class ConflictAdviceTest {
     }
 
     @Test
+    void anEnteredPaymentIsBookedOnce_ifTheOperatorMayNotEditTheWrongPublishedOne() {
+        String instance = start("billing", order);
+        long mistyped = publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING");
+        long entry = enter(PAYMENTS, instance, "PARKED");
+
+        assertThat(diagnosis(entry).nextStep()).containsSubsequence("you may not edit", "Resolve a conflict");
+        // The manual's steps for keeping the entered copy.
+        leave(mistyped, MessageState.DISCARDED);
+        act("retry this one", entry);
+
+        assertBooked(PAYMENTS, "entered");
+    }
+
+    @Test
     void theOperatorChoosesWhichOfTwoEnteredMessagesToKeep() {
         String instance = start("billing", order);
         String stranger = start("billing", "stranger-" + order);
