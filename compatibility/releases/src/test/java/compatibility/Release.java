@@ -28,7 +28,8 @@ enum Release {
     SCHEMA_4_FIRST_WITH_LOCK("00ee4470"),
     SCHEMA_4_SECOND_WITH_LOCK("554415c2"),
     SCHEMA_4_LAST_WITHOUT_MESSAGE_NAMES("ececb9b8"),
-    LATEST("f343a067"),
+    SCHEMA_4_LAST_WITHOUT_LOOKUP("f343a067"),
+    LATEST("cc24f82a"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
