@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Follows "Keep your listener" in {@code docs/migration.md}, with Spring Boot on PostgreSQL. */
+/** Follows {@code docs/look-up.md}, with Spring Boot on PostgreSQL. */
 @Tag("extended")
 class KeepYourListenerTest {
 
@@ -113,8 +113,8 @@ class KeepYourListenerTest {
 
             var release = node.getBean(EventRepositoryService.class)
                     .createDeployment()
-                    .addChannelDefinition("o.channel", ManualPage.snippet("migration.md", "file: listener.channel"));
-            String event = ManualPage.snippet("migration.md", "file: signed.event");
+                    .addChannelDefinition("o.channel", ManualPage.snippet("look-up.md", "file: listener.channel"));
+            String event = ManualPage.snippet("look-up.md", "file: signed.event");
             Stream.of("placed", "signed", "shipped")
                     .forEach(type -> release.addEventDefinition(type + ".event", event.replace("signed", type)));
             release.deploy();
@@ -148,7 +148,7 @@ class KeepYourListenerTest {
     }
 
     /** Waits for the signature. An accepted order then waits for its shipment, and is billed. */
-    private static String process(String key) {
+    static String process(String key) {
         return Models.definitions(
                 key,
                 """

@@ -23,7 +23,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The app of "Keep your listener" in {@code docs/migration.md}, with the subscriber and the look-up that replaces it.
+ * The app of {@code docs/look-up.md}, with the subscriber and the look-up that replaces it.
  * {@code ReadmeTest} checks that the page shows this code.
  */
 class ListenerApp {
@@ -53,7 +53,7 @@ class ListenerApp {
             }
             Execution waiting = runtime.createExecutionQuery()
                     .processInstanceBusinessKey(order.orderId(), true)
-                    .activityId(order.type().equals("signed") ? "awaitSignature" : "awaitShipment")
+                    .activityId(receiveTaskOf(order))
                     .singleResult();
             if (waiting == null) {
                 reply.nack();
@@ -73,13 +73,21 @@ class ListenerApp {
             }
             Execution waiting = runtime.createExecutionQuery()
                     .processInstanceBusinessKey(order.orderId(), true)
-                    .activityId(order.type().equals("signed") ? "awaitSignature" : "awaitShipment")
+                    .activityId(receiveTaskOf(order))
                     .singleResult();
             if (waiting == null) {
                 return Optional.empty();
             }
             Runnable trigger = () -> runtime.trigger(waiting.getId(), Map.of("accepted", !order.rejected()));
             return Optional.of(Delivery.to(waiting.getProcessInstanceId(), trigger));
+        };
+    }
+
+    static String receiveTaskOf(OrderMessage order) {
+        return switch (order.type()) {
+            case "signed" -> "awaitSignature";
+            case "shipped" -> "awaitShipment";
+            default -> throw new IllegalArgumentException("Unknown type " + order.type());
         };
     }
 

@@ -146,7 +146,7 @@ class TransactionalLookupTest {
         assertThat(stored(older.messageId()).error()).contains("The customer service is down");
     }
 
-    /** The look-up contains the snippet of {@code docs/migration.md}. */
+    /** The look-up contains the snippet of {@code docs/look-up.md}. */
     @Test
     void anAmbiguousMatchIsParkedAtOnce_andARetryDeliversItOnceTheSurplusInstanceIsGone() {
         String kept = runtime.startProcessInstanceByKey("order", "twice").getId();
