@@ -25,4 +25,17 @@ public record DelegateExpressions(EventRegistryEngineConfiguration registry) {
         }
         return type.cast(bean);
     }
+
+    /**
+     * Resolves an option that is first needed in a delivery, where the text of other exceptions is not logged.
+     *
+     * @throws UnknownBeanException if there is no bean of the given type
+     */
+    public <T> T findForDelivery(String channelKey, String option, String expression, Class<T> type) {
+        try {
+            return find(channelKey, expression, type);
+        } catch (RuntimeException e) {
+            throw new UnknownBeanException(option, expression, type, e);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
@@ -74,13 +75,14 @@ public final class DeliveryReporter {
                 "Message nacked as {} (channel {}, message {}, event {}, key {}): {}. It has no row: Pub/Sub delivers it again"
                         + " after its retry policy's backoff, and moves it to the dead-letter topic after the last attempt, as"
                         + " far as the subscription has these. Others of this channel and reason are logged at DEBUG for a"
-                        + " minute",
+                        + " minute{}",
                 reason,
                 channel,
                 message.messageId(),
                 Texts.printable(message.eventKey()),
                 Texts.printable(message.correlationKey()),
-                shown == null ? "the error may quote the message, and is logged at DEBUG" : Texts.printable(shown));
+                shown == null ? "the error may quote the message, and is logged at DEBUG" : Texts.printable(shown),
+                ErrorText.parse(reason.name(), error).frames());
     }
 
     private void publish(InboxRow row, RowChange change, Duration took) {
@@ -139,6 +141,14 @@ public final class DeliveryReporter {
         return !warnings.allows(new Warning(row.lane().channel(), what, reason));
     }
 
+    /** Returns the error's stack frames, unless the previous attempt has failed for the same reason. */
+    private static String framesOfFirstFailure(InboxRow row, RowChange change) {
+        boolean repeated = row.consecutiveFailures() > 0 && row.reason() == change.reason();
+        return repeated
+                ? ""
+                : ErrorText.parse(String.valueOf(change.reason()), change.error()).frames();
+    }
+
     private void log(InboxRow row, RowChange change, boolean deadLetterJob) {
         Reason reason = change.reason();
         if (change.state() == MessageState.DONE) {
@@ -159,12 +169,13 @@ public final class DeliveryReporter {
         } else if (change.state() == MessageState.PARKED) {
             log.warn(
                     "Message parked as {} ({}, attempt {}): {}. Fix the cause, then retry it: {}, or by SQL, see"
-                            + " docs/operations.md",
+                            + " docs/operations.md{}",
                     reason,
                     row.describe(),
                     row.attemptNumber(),
                     detail,
-                    deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService");
+                    deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService",
+                    framesOfFirstFailure(row, change));
         } else if (change.raisesAlert()) {
             log.warn(
                     "Message waiting since {}, buffered until {}, as {} ({}, attempt {}): {}. {}, and it is delivered; or"
@@ -178,12 +189,13 @@ public final class DeliveryReporter {
                     suspended ? "Activate the receiver" : "See why nothing waits for it; start or fix what should");
         } else if (reason != null && reason.isFailure()) {
             log.warn(
-                    "Message not delivered, {} ({}, attempt {}), next attempt at {}: {}",
+                    "Message not delivered, {} ({}, attempt {}), next attempt at {}: {}{}",
                     reason,
                     row.describe(),
                     row.consecutiveFailures() + 1,
                     change.nextAttempt(),
-                    detail);
+                    detail,
+                    framesOfFirstFailure(row, change));
         } else if (change.state() == MessageState.WAITING
                 && row.waiting() == null
                 && beganToWait.allows(MessageState.WAITING)) {

@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.delivery;
 
+import io.github.flowablepubsub.channel.UnknownBeanException;
 import io.github.flowablepubsub.correlation.LookupMistakeException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
@@ -34,42 +36,55 @@ final class FailureOutcomes {
         } else if (failure instanceof LookupMistakeException) {
             return Outcome.undelivered(Reason.PROCESS_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         }
-        String error = describe(failure, activity);
         Optional<String> hook = HookFailedException.hookOf(failure);
         boolean inOwnCode = phase != Phase.DELIVERING && hook.isEmpty();
-        if (DatabaseFailures.isTransient(kind) || (inOwnCode && DatabaseFailures.isDatabasesFault(failure))) {
-            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, error);
+        if (inOwnCode && (DatabaseFailures.isTransient(kind) || DatabaseFailures.isDatabasesFault(failure))) {
+            return Outcome.undelivered(
+                    Reason.INFRASTRUCTURE_FAILED, describe("", failure, activity).stored());
+        } else if (DatabaseFailures.isTransient(kind)) {
+            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, traced("", failure, activity));
         }
         if (inOwnCode && Causes.include(failure, LinkageError.class)) {
             return Outcome.undelivered(
                     Reason.INFRASTRUCTURE_FAILED,
-                    "The application's libraries do not fit together; check their versions: " + error);
+                    traced("The application's libraries do not fit together; check their versions: ", failure, activity));
         }
         if (inOwnCode && !(failure instanceof RunningDeliveries.DeliveryTimeoutException)) {
             return Outcome.undelivered(
-                    Reason.UNREADABLE, "The search for receivers failed, and would fail again: " + error);
+                    Reason.UNREADABLE,
+                    traced("The search for receivers failed, and would fail again: ", failure, activity));
         }
-        String text = hook.map(name -> "The " + name + " failed: ").orElse("") + error;
+        String text = traced(hook.map(name -> "The " + name + " failed: ").orElse(""), failure, activity);
         return kind == FailureKind.PERMANENT
                 ? Outcome.failedPermanently(text)
                 : Outcome.undelivered(Reason.PROCESS_FAILED, text);
     }
 
+    /** Returns the error text with the failure's frames, unless a wrong option explains the failure. */
+    private static String traced(String blame, Throwable failure, @Nullable String activity) {
+        return Causes.chain(failure).stream()
+                .filter(UnknownBeanException.class::isInstance)
+                .findFirst()
+                .map(unknown -> describe(blame + unknown.getMessage() + ": ", failure, activity))
+                .orElseGet(() -> describe(blame, failure, activity).withFramesOf(failure))
+                .stored();
+    }
+
     /**
-     * Builds the error text: first the advice, the exception names and the activity, which never quote the body, then
-     * {@link Reason#MESSAGES} and the exception messages, which may.
+     * Builds the error text. The summary has the advice, the exception names and the activity, which never quote the
+     * body. The details have the exception messages, which may.
      */
-    private static String describe(Throwable failure, @Nullable String activity) {
+    private static ErrorText describe(String blame, Throwable failure, @Nullable String activity) {
         String messages = Causes.chain(failure).stream()
                 .limit(MAX_MESSAGES)
                 .map(Throwable::getMessage)
                 .filter(Objects::nonNull)
                 .distinct()
                 .collect(Collectors.joining("; "));
-        return DatabaseAdvice.of(failure).map(advice -> advice + ": ").orElse("")
+        String summary = blame
+                + DatabaseAdvice.of(failure).map(advice -> advice + ": ").orElse("")
                 + Causes.names(failure)
-                + (activity == null ? "" : " at activity " + activity)
-                + Reason.MESSAGES
-                + messages;
+                + (activity == null ? "" : " at activity " + activity);
+        return new ErrorText(summary, messages);
     }
 }

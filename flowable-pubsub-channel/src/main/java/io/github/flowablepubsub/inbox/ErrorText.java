@@ -1,22 +1,27 @@
 package io.github.flowablepubsub.inbox;
 
 import com.google.common.base.Strings;
+import com.google.common.primitives.Ints;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.StackFrames;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's error text, split into a summary and details. The column {@code LAST_ERROR_} stores both, with a
- * separator between them.
+ * A message's error text, split into a summary, details and stack frames. The column {@code LAST_ERROR_} stores the
+ * frames and the summary, then a separator, and then the details.
  *
  * @param summary never quotes the message body, so every operator may read it
  * @param details may quote the message body
+ * @param frames where the failure was thrown, as {@link StackFrames} prints it; empty if unknown. Every operator may
+ *     read them, but one-line texts omit them
  */
 @Internal
-public record ErrorText(String summary, String details) {
+public record ErrorText(String summary, String details, String frames) {
 
     // Stored format: the texts below are read back from LAST_ERROR_. Never reword.
 
@@ -25,6 +30,14 @@ public record ErrorText(String summary, String details) {
      * summary never contains the separator.
      */
     static final String SEPARATOR = " ‖ ";
+
+    private static final String BEFORE_FRAMES = "Stack trace:";
+
+    /** Ends with a colon and a space, after which earlier releases look for the exceptions' names. */
+    private static final String AFTER_FRAMES = "\nError: ";
+
+    /** Matches the frames with their delimiters, in the syntax that Java shares with each supported database. */
+    static final Pattern FRAMES = Pattern.compile(BEFORE_FRAMES + "(?:\n\t[^\n]*)+" + AFTER_FRAMES);
 
     /** The separator between summary and details in rows that earlier releases wrote. */
     private static final String LEGACY_SEPARATOR = ". Messages of the exceptions: ";
@@ -41,6 +54,24 @@ public record ErrorText(String summary, String details) {
 
     private static final int MAX_NOTE = 1500;
 
+    /** The part of a stored error's 2,000 characters that remains after a prefix such as "Given up after". */
+    private static final int ROOM = 1850;
+
+    /** The length to which long details may shorten the frames. It still holds the top frame and the application's. */
+    private static final int MIN_FRAMES = 500;
+
+    public ErrorText(String summary, String details) {
+        this(summary, details, "");
+    }
+
+    /** Returns this text with the failure's frames. They never displace the summary, and yield to long details. */
+    public ErrorText withFramesOf(Throwable failure) {
+        int free = ROOM - summary.length();
+        int length = Ints.min(StackFrames.MAX_LENGTH, free, Math.max(MIN_FRAMES, free - details.length()));
+        return new ErrorText(
+                summary, details, StackFrames.of(failure, length - BEFORE_FRAMES.length() - AFTER_FRAMES.length()));
+    }
+
     /** Creates the text for a message that was delivered, but deserves an operator's attention. */
     public static ErrorText ofNote(String note) {
         return new ErrorText(NOTE + Texts.storable(note, MAX_NOTE), "");
@@ -52,14 +83,26 @@ public record ErrorText(String summary, String details) {
     }
 
     /**
-     * Splits a stored error into summary and details. Text in an unknown format counts as details, because it may quote
+     * Splits a stored error into its parts. Text in an unknown format counts as details, because it may quote
      * the message body.
      */
     public static ErrorText parse(@Nullable String reason, @Nullable String error) {
         ErrorText stored = split(reason, error);
+        Matcher block = FRAMES.matcher(stored.summary);
+        String frames = block.find()
+                ? stored.summary.substring(block.start() + BEFORE_FRAMES.length(), block.end() - AFTER_FRAMES.length())
+                : "";
         return new ErrorText(
-                LEGACY_DURATION.matcher(stored.summary).replaceAll(iso -> DurationText.of(Duration.parse(iso.group()))),
-                stored.details.equals(NO_DETAILS) ? "" : stored.details);
+                LEGACY_DURATION
+                        .matcher(block.replaceFirst(""))
+                        .replaceAll(iso -> DurationText.of(Duration.parse(iso.group()))),
+                stored.details.equals(NO_DETAILS) ? "" : stored.details,
+                frames);
+    }
+
+    /** Returns a stored error as it is, but without its frames. */
+    public static String withoutFrames(@Nullable String reason, String error) {
+        return parse(reason, error).frames.isEmpty() ? error : FRAMES.matcher(error).replaceFirst("");
     }
 
     private static ErrorText split(@Nullable String reason, @Nullable String error) {
@@ -83,6 +126,11 @@ public record ErrorText(String summary, String details) {
     }
 
     public String stored() {
-        return summary.replace("‖", "||") + SEPARATOR + details;
+        return storedSummary() + SEPARATOR + details;
+    }
+
+    /** Returns the stored form of the parts that every operator may read: the frames and the summary. */
+    public String storedSummary() {
+        return (frames.isEmpty() ? "" : BEFORE_FRAMES + frames + AFTER_FRAMES) + summary.replace("‖", "||");
     }
 }

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.pipeline;
 
-import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
@@ -11,9 +11,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Separates failures caused by a message's content from those of the JVM, the class path or the infrastructure. */
 final class ReadFailures {
+
+    private static final Logger log = LoggerFactory.getLogger(MessageReader.class);
 
     private static final int MAX_CAUSES_SHOWN = 5;
     private static final int MAX_TEXT = 900;
@@ -50,9 +54,8 @@ final class ReadFailures {
             }
         }
         // Rule out an unreadable body first: a truncated body throws the same exceptions as a broken connection.
-        if (failure instanceof RuntimeException e
-                && causes.stream().noneMatch(UnreadableException.class::isInstance)
-                && DatabaseFailures.isDatabasesFault(e)) {
+        boolean unexplained = causes.stream().noneMatch(UnreadableException.class::isInstance);
+        if (failure instanceof RuntimeException e && unexplained && DatabaseFailures.isDatabasesFault(e)) {
             // A bean's database query may succeed later, so retry the message as if a process step had failed.
             throw Causes.include(e, DefinitionsUnavailableException.class)
                     ? e
@@ -63,8 +66,11 @@ final class ReadFailures {
                 .limit(MAX_CAUSES_SHOWN)
                 .map(cause -> cause.getClass().getSimpleName() + ": " + cause.getMessage())
                 .collect(Collectors.joining(", caused by "));
-        return new ReadResult.Unreadable(Texts.storable(summary, details.isEmpty() ? 2 * MAX_TEXT : MAX_TEXT)
-                + Reason.MESSAGES
-                + (details.isEmpty() ? "none" : Texts.storable(details, MAX_TEXT)));
+        ErrorText error = new ErrorText(
+                Texts.storable(summary, details.isEmpty() ? 2 * MAX_TEXT : MAX_TEXT),
+                details.isEmpty() ? "none" : Texts.storable(details, MAX_TEXT));
+        log.debug("Failure while a message was read", failure);
+        // The frames of the plugin's own parsers would only distract from a summary that names the cause and the fix.
+        return new ReadResult.Unreadable((unexplained ? error.withFramesOf(failure) : error).stored());
     }
 }

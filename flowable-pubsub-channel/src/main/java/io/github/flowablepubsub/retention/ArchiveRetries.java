@@ -7,6 +7,7 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Causes;
+import io.github.flowablepubsub.support.StackFrames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,11 +113,12 @@ final class ArchiveRetries {
         failedRows.put(id, backoff);
         log.warn(
                 "Can't archive row {} of channel {}: {}. It keeps its body and is retried in {}. Check the ArchiveHook;"
-                        + " the stack trace is logged at DEBUG",
+                        + " its exception is logged at DEBUG{}",
                 id,
                 channel,
                 Causes.names(failure),
-                backoff.delay());
+                backoff.delay(),
+                backoff.retries() == 0 ? StackFrames.of(failure) : "");
         if (++consecutiveFailures == MAX_CONSECUTIVE_FAILURES) {
             pauseChannel(failure);
         }
@@ -127,10 +129,11 @@ final class ArchiveRetries {
         consecutiveFailures = 0;
         log.warn(
                 "Archiving of channel {} is paused for {}: {}. Finished messages keep their bodies. Check the ArchiveHook"
-                        + " and the databases that it uses",
+                        + " and the databases that it uses{}",
                 channel,
                 channelBackoff.delay(),
-                Causes.names(failure));
+                Causes.names(failure),
+                channelBackoff.retries() == 0 && HookFailedException.isCauseOf(failure) ? StackFrames.of(failure) : "");
     }
 
     private Wait after(@Nullable Wait previous) {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Backoff;
@@ -112,9 +113,9 @@ final class DatabaseWaits {
                 return false;
             }
             if (messageLogLimit.allows(channel)) {
-                String shown = Reason.withoutPayload(Reason.INFRASTRUCTURE_FAILED.name(), error);
+                ErrorText text = ErrorText.parse(Reason.INFRASTRUCTURE_FAILED.name(), error);
                 log.warn(
-                        "A message of channel {} failed, and is held and retried: {}", channel, Texts.printable(shown));
+                        "A message of channel {} failed, and is held and retried: {}{}", channel, Texts.printable(text.summary()), text.frames());
             }
             sleep(BACKOFF.delayAfter(elapsed()), () -> over.getAsBoolean() || cancelled.getAsBoolean());
             return true;

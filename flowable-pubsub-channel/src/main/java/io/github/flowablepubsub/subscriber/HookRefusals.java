@@ -10,6 +10,7 @@ import io.github.flowablepubsub.subscriber.MessageIntake.Item;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.LogLimit;
+import io.github.flowablepubsub.support.StackFrames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,13 +75,14 @@ final class HookRefusals {
         if (logLimit.allows(channel)) {
             log.error(
                     "The StoreHook failed for message {} of channel {}: {}. The message is {}. Fix the hook; its"
-                            + " exception is logged at DEBUG",
+                            + " exception is logged at DEBUG{}",
                     item.row().messageId(),
                     channel,
                     Causes.names(failure),
                     holds
                             ? "retried, and nacked after " + DurationText.of(timeout)
-                            : "nacked, and Pub/Sub redelivers it");
+                            : "nacked, and Pub/Sub redelivers it",
+ StackFrames.of(failure));
         }
     }
 

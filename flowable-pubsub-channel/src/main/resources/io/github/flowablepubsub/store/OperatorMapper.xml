@@ -63,7 +63,8 @@
         <if test="filter.olderThan != null">and i.RECEIVED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{filter.olderThanMicros}"/></include></if>
         <if test="filter.newerThan != null">and i.RECEIVED_AT_ > <include refid="pubsub.ago"><property name="micros" value="#{filter.newerThanMicros}"/></include></if>
         <if test="filter.withoutKey">and coalesce(i.CORRELATION_KEY_, '') = ''</if>
-        <if test="filter.errorText != null">and lower(i.LAST_ERROR_) like #{filter.errorPattern} escape '!'</if>
+        <if test="filter.errorText != null">and lower(regexp_replace(i.LAST_ERROR_, #{filter.framesPattern}, ''))
+            like #{filter.errorPattern} escape '!'</if>
     </sql>
 
     <!--

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ErrorTextTest {
 
@@ -12,5 +14,33 @@ class ErrorTextTest {
 
         assertThat(ErrorText.ofNote("One item was read").stored()).isEqualTo(stored);
         assertThat(ErrorText.parse(null, stored).note()).isEqualTo("One item was read");
+    }
+
+    @Test
+    void framesAreWrittenAndParsedInAFixedFormat() {
+        ErrorText error = new ErrorText("a.Failure at activity pay", "secret", "\n\tat a.B.c(B.java:1)\n\t... 7 more");
+        String stored = "Stack trace:\n\tat a.B.c(B.java:1)\n\t... 7 more\nError: a.Failure at activity pay ‖ secret";
+
+        assertThat(error.stored()).isEqualTo(stored);
+        assertThat(ErrorText.parse("PROCESS_FAILED", stored)).isEqualTo(error);
+    }
+
+    @Test
+    void framesAreNeverTakenFromTheDetails() {
+        String stored = "a.Failure ‖ Stack trace:\n\tat secret\nError: b";
+
+        assertThat(ErrorText.parse("PROCESS_FAILED", stored).frames()).isEmpty();
+        assertThat(ErrorText.withoutFrames("PROCESS_FAILED", stored)).isEqualTo(stored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 0", "100, 1200", "1500, 0", "1840, 0"})
+    void framesLeaveRoomForTheSummaryAndLongDetails(int summary, int details) {
+        ErrorText plain = new ErrorText("s".repeat(summary), "d".repeat(details));
+
+        String stored = plain.withFramesOf(new IllegalStateException()).stored();
+
+        assertThat(stored).hasSizeLessThan(1900).endsWith(plain.stored());
+        assertThat(stored.length() - plain.stored().length()).isLessThanOrEqualTo(1000);
     }
 }

@@ -83,6 +83,20 @@ public interface InboxQueryContract {
         assertThat(find(filter(channel, null, null, null, null, "of"))).containsExactly(old, mended);
     }
 
+    @Test
+    default void theErrorTextMatchesAsIfThereWereNoFrames() {
+        ChannelId channel = bench().newChannel();
+        String error = "Given up: Stack trace:\n\tat com.shop.Billing.book(Billing.java:42)\n\t... 7 more\nError:"
+                + " a.Failure at activity pay ‖ Refused\n\tat the bank\nError: 51";
+        long failed = stored(channel, "f", "LAST_ERROR_ = '" + error + "'");
+        stored(channel, "n", "LAST_ERROR_ = null");
+        InboxFilter all = InboxFilter.UNFINISHED.withChannel(channel.key());
+
+        assertThat(List.of("billing", "stack trace", "7 more")).allMatch(text -> find(all.withErrorText(text)).isEmpty());
+        assertThat(List.of("up: a.failure", "PAY ‖ refused", "at the bank"))
+                .allMatch(text -> find(all.withErrorText(text)).equals(List.of(failed)));
+    }
+
     private static InboxFilter filter(
             ChannelId channel,
             @Nullable String tenant,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ticker;
+import com.shop.Billing;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.FinishedMessage;
@@ -67,6 +68,17 @@ class ArchiveHookTest {
         retention.step(channel, Duration.ZERO, Duration.ZERO);
         assertThat(archived()).containsExactly("body of m0", "body of m1", "body of m2");
         assertThat(left()).isEmpty();
+    }
+
+    @Test
+    void theWarningNamesTheHooksLine() {
+        finished(TestDatabase.H2, 1);
+        Retention retention = retention((messages, connection) -> Billing.book(Object.class));
+        try (LogLines log = new LogLines()) {
+            retention.step(channel, Duration.ZERO, HOUR);
+
+            assertThat(String.join("\n", log.all())).containsPattern(Billing.FRAME).doesNotContain(Billing.SECRET);
+        }
     }
 
     @Test

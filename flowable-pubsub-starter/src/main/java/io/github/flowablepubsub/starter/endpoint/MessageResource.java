@@ -40,11 +40,12 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             @Nullable LastError lastError) {}
 
     /**
-     * A message's last error, split into a summary and details.
+     * A message's last error, split into a summary, details and stack frames.
      *
      * @param details the part that may quote the message body; null if there are no details, or they are hidden
+     * @param frames where the failure was thrown, one frame per line; null if unknown
      */
-    record LastError(String summary, @Nullable String details, boolean detailsHidden) {}
+    record LastError(String summary, @Nullable String details, boolean detailsHidden, @Nullable String frames) {}
 
     record Candidate(
             @Nullable String receiver,
@@ -132,7 +133,8 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         }
         ErrorText error = ErrorText.parse(message.reason(), message.error());
         boolean hidden = !views.showPayload() && !error.details().isEmpty();
-        return new LastError(error.summary(), hidden ? null : InboxViews.text(error.details()), hidden);
+        String frames = error.frames().replace("\n\t", "\n").strip();
+        return new LastError(error.summary(), hidden ? null : InboxViews.text(error.details()), hidden, InboxViews.text(frames));
     }
 
     Similar similar(long id) {
