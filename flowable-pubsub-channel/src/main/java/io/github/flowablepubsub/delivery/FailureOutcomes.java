@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.store.CaughtFailureException;
 import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
@@ -40,14 +41,18 @@ final class FailureOutcomes {
         boolean inOwnCode = phase != Phase.DELIVERING && hook.isEmpty();
         if (inOwnCode && (DatabaseFailures.isTransient(kind) || DatabaseFailures.isDatabasesFault(failure))) {
             return Outcome.undelivered(
-                    Reason.INFRASTRUCTURE_FAILED, describe("", failure, activity).stored());
+                    Reason.INFRASTRUCTURE_FAILED,
+                    describe("", failure, activity).stored());
         } else if (DatabaseFailures.isTransient(kind)) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, traced("", failure, activity));
         }
         if (inOwnCode && Causes.include(failure, LinkageError.class)) {
             return Outcome.undelivered(
                     Reason.INFRASTRUCTURE_FAILED,
-                    traced("The application's libraries do not fit together; check their versions: ", failure, activity));
+                    traced(
+                            "The application's libraries do not fit together; check their versions: ",
+                            failure,
+                            activity));
         }
         if (inOwnCode && !(failure instanceof RunningDeliveries.DeliveryTimeoutException)) {
             return Outcome.undelivered(
@@ -82,6 +87,9 @@ final class FailureOutcomes {
                 .distinct()
                 .collect(Collectors.joining("; "));
         String summary = blame
+                + CaughtFailureException.sentenceOf(failure)
+                        .map(caught -> caught + ": ")
+                        .orElse("")
                 + DatabaseAdvice.of(failure).map(advice -> advice + ": ").orElse("")
                 + Causes.names(failure)
                 + (activity == null ? "" : " at activity " + activity);

@@ -21,6 +21,10 @@ import org.flowable.common.engine.impl.db.DbSqlSession;
 @Internal
 public final class HookCalls {
 
+    private interface Hook {
+        void run() throws Exception;
+    }
+
     private HookCalls() {}
 
     /** Calls the store hooks for messages of one channel that have just been inserted. */
@@ -36,7 +40,7 @@ public final class HookCalls {
                 mdc.set(first.channel().key(), null, null, null);
             }
             for (StoreHook hook : hooks) {
-                hook.storing(List.copyOf(messages), connection());
+                call("StoreHook", () -> hook.storing(List.copyOf(messages), connection()));
             }
             // If a hook swallowed an SQL error, the transaction may have been rolled back, and the commit would not
             // report that. So check that an inserted row is still there.
@@ -65,13 +69,23 @@ public final class HookCalls {
 
         try {
             for (ArchiveHook hook : hooks) {
-                hook.archive(messages, connection());
+                call("ArchiveHook", () -> hook.archive(messages, connection()));
             }
         } catch (Exception | Error e) {
             throw failure("ArchiveHook", e);
         } finally {
             returned.set(true);
         }
+    }
+
+    private static void call(String name, Hook hook) {
+        CaughtFailures.run(name, () -> {
+            try {
+                hook.run();
+            } catch (Exception e) {
+                throw failure(name, e);
+            }
+        });
     }
 
     private static InboxContent content(InboxSession session, InboxMessage message, boolean hookHasReturned) {
@@ -90,7 +104,9 @@ public final class HookCalls {
     }
 
     private static HookFailedException failure(String hook, Throwable cause) {
-        if (cause instanceof InterruptedException) {
+        if (cause instanceof HookFailedException failed) {
+            return failed;
+        } else if (cause instanceof InterruptedException) {
             Thread.currentThread().interrupt();
         }
         return new HookFailedException(hook, cause);

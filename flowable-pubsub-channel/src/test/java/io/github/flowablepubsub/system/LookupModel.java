@@ -59,15 +59,29 @@ final class LookupModel implements ReceiverLookup {
     public Optional<Delivery> find(ReceivedMessage message) {
         Receiver receiver = Receiver.of(message.eventKey());
         Optional<Delivery> delivery = receiver.isStartEvent()
-                ? Optional.of(Delivery.of(() -> start(message)))
+                ? Optional.of(Delivery.of(action(message, () -> start(message))))
                 : waiting(receiver, message)
                         .map(task -> Delivery.to(
                                 task.getProcessInstanceId(),
-                                () -> runtime.trigger(task.getId(), Map.of(), variables(message))));
+                                action(message, () -> runtime.trigger(task.getId(), Map.of(), variables(message)))));
         if (delivery.isPresent()) {
             application.lookUp(message.messageId(), field(message, "label"));
         }
         return delivery;
+    }
+
+    /** Lets the action catch the call's failure for half of the messages, which must not change the outcome. */
+    private static Runnable action(ReceivedMessage message, Runnable call) {
+        boolean catches = (field(message, "label").hashCode() & 2) == 0;
+        return () -> {
+            try {
+                call.run();
+            } catch (RuntimeException e) {
+                if (!catches) {
+                    throw e;
+                }
+            }
+        };
     }
 
     private void start(ReceivedMessage message) {
