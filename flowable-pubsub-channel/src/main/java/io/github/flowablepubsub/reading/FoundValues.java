@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values that were found in a message's attributes and body. Event fields and filter conditions are both read from
- * this lookup.
+ * them.
  */
-record Lookup(Map<String, String> attributes, Map<Location, Value> inBody) {
+record FoundValues(Map<String, String> attributes, Map<Location, Value> inBody) {
 
     /** A value, and the attribute or body location at which it was found. */
     record Found(Source source, Value value) {}
@@ -23,9 +23,9 @@ record Lookup(Map<String, String> attributes, Map<Location, Value> inBody) {
     }
 
     /** Looks up the given attributes and body locations in at most one pass over the body. */
-    static Lookup of(Collection<Source> places, Body body, Map<String, String> attributes) {
+    static FoundValues of(Collection<Source> places, Body body, Map<String, String> attributes) {
         List<Location> locations = Source.locations(places);
-        return new Lookup(attributes, locations.isEmpty() ? Map.of() : body.find(locations));
+        return new FoundValues(attributes, locations.isEmpty() ? Map.of() : body.find(locations));
     }
 
     /** Returns the value of an attribute or body location; null if the message lacks it. */
