@@ -65,7 +65,7 @@ class StoredPhrasesTest {
             ACT_RU_ACTINST   | DELETE_REASON_ | double token removed
             FLW_PUBSUB_INBOX | LAST_ERROR_    | Discarded by eventFilter: .*
             FLW_PUBSUB_INBOX | LAST_ERROR_    | Discarded by a bean of the channel ‖.*
-            FLW_PUBSUB_INBOX | LAST_ERROR_    | .*, caused by .* at activity record ‖ .*
+            FLW_PUBSUB_INBOX | LAST_ERROR_    | (?s).*, caused by .* at activity record ‖ .*
             FLW_PUBSUB_INBOX | MESSAGE_ID_    | entered-wait-[0-9a-f]{20}-1
             FLW_PUBSUB_DEDUP | DEDUP_KEY_     | event id twice
             """)
