@@ -42,7 +42,12 @@ public record ContestedKey(List<Long> rows, boolean holderGone, boolean complete
             // A key that was cut to fit its column does not reveal the contested key.
             return new ContestedKey(List.of(), false, own == null || own.length() < Keys.MAX_LENGTH);
         }
-        String contested = own.substring(0, own.length() - suffix.length());
+        return of(session, own.substring(0, own.length() - suffix.length()), message, predecessors);
+    }
+
+    /** Looks up the messages that have the given deduplication key, except {@code message} itself. */
+    public static ContestedKey of(
+            InboxSession session, String contested, InboxMessage message, List<ChannelId> predecessors) {
         String legacy = DeduplicationKeys.withoutTenant(contested, message.tenantId());
         List<Long> holders = new ArrayList<>();
         Set<Long> conflicts = new TreeSet<>();

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.EnterContract;
+import io.github.flowablepubsub.operations.KeepContract;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.operations.Sends;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * channels and the audit trail. Each database has a subclass.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OrdersContract implements OperatorListsContract, EnterContract {
+abstract class OrdersContract implements OperatorListsContract, EnterContract, KeepContract {
     private final List<InboxEvent> events = new CopyOnWriteArrayList<>();
     private Lab lab;
     private PubSubInboxService inbox;

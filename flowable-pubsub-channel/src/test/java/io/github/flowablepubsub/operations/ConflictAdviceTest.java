@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -14,11 +15,10 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
@@ -45,13 +45,12 @@ class ConflictAdviceTest {
     private static final ChannelId BROADCASTS = new ChannelId("announced", "");
 
     private static final String SEPARATE = "Separate events";
-    private static final String NOT_NEEDED = "The event was delivered another way";
-    private static final String OTHER_IS_RIGHT = "Same event, still needed, and the other is right";
-    private static final String OTHER_IS_WRONG = "Same event, still needed, and the other is wrong";
-
-    /** What a choice can tell an operator to do. A condition such as "if it is wrong" is the operator's to check. */
-    private static final Pattern STEP =
-            Pattern.compile("(?i)(discard|retry) (this one|it|the other)|edit (and retry it|the other)");
+    private static final String NOT_NEEDED = "Delivered another way, or not needed";
+    private static final String SAME = "Same event:";
+    private static final String ARRIVED = "Same event, and ";
+    private static final String SAME_AND_NEEDED = "Same event, still needed";
+    private static final String NEEDED = "Separate events, or still needed";
+    private static final String LAST = "Still needed";
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
     private final List<String> notes = new CopyOnWriteArrayList<>();
@@ -64,6 +63,9 @@ class ConflictAdviceTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("book", book));
     private final PubSubInboxService inbox = lab.node.pubsub.inbox();
+
+    /** Whether the operator knows that the message to deliver has wrong content. */
+    private boolean needsEdit;
 
     private int tests;
     private String order = "";
@@ -94,6 +96,7 @@ class ConflictAdviceTest {
         bookings.clear();
         notes.clear();
         separateEvents.clear();
+        needsEdit = false;
         reference = "R-" + tests;
     }
 
@@ -130,41 +133,33 @@ class ConflictAdviceTest {
             assertThat(other.correlationKey()).isEqualTo(order);
             assertThat(other.instances()).containsExactlyInAnyOrderElementsOf(instances);
         });
-        follow(
-                copy,
-                channel.equals(PAYMENTS)
-                        ? "Same event, and the other reached the right"
-                        : "Same event, and no listener");
+        follow(copy, ARRIVED);
 
         assertBooked(channel, "first");
     }
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aMessageResentWithTheRightOrderIdIsBookedOnce_ifTheTypoHitAnotherOrder(ChannelId channel) {
+    void aCorrectionIsBookedIfTheTypoHitAnotherOrder(ChannelId channel) {
         startReceivers(channel, order);
         startReceivers(channel, "stranger-" + order);
         publish(channel, "stranger-" + order, "mistyped", "DONE");
         long corrected = publish(channel, order, "corrected", "PARKED");
 
-        follow(
-                corrected,
-                channel.equals(PAYMENTS)
-                        ? "Same event, still needed, and the other reached the wrong"
-                        : "Same event, and a listener");
+        follow(corrected, NEEDED);
 
         assertBooked(channel, "mistyped", "corrected");
     }
 
     @ParameterizedTest
     @MethodSource("channelsAndStates")
-    void aMessageResentWithTheRightOrderIdIsBookedOnce_andTheTypoNever(ChannelId channel, MessageState state) {
+    void aKeptCorrectionIsBookedInsteadOfTheTypo(ChannelId channel, MessageState state) {
         startReceivers(channel, order);
         long mistyped = leave(publish(channel, "next-" + order, "mistyped", "WAITING"), state);
         long corrected = publish(channel, order, "corrected", "PARKED");
 
         assertThat(diagnosis(corrected).cause()).contains("which can still be delivered");
-        follow(corrected, OTHER_IS_WRONG);
+        follow(corrected, SAME);
         startReceivers(channel, "next-" + order);
 
         assertThat(message(mistyped).state()).isEqualTo(MessageState.DISCARDED);
@@ -173,12 +168,12 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channelsAndStates")
-    void anUndeliveredOriginalIsBookedOnce_ifItsDuplicateIsWrong(ChannelId channel, MessageState state) {
+    void aKeptOriginalIsBookedOnce(ChannelId channel, MessageState state) {
         long first = leave(publish(channel, order, "first", "WAITING"), state);
         long wrong = publish(channel, order, "wrong", "PARKED");
 
         whilePaused(channel, () -> {
-            follow(wrong, OTHER_IS_RIGHT);
+            follow(wrong, SAME, first);
             startReceivers(channel, order);
         });
 
@@ -189,13 +184,13 @@ class ConflictAdviceTest {
     /** A channel may discard what expires, so the copy that is kept must not be about to. */
     @ParameterizedTest
     @MethodSource("channels")
-    void aWaitingOriginalGetsANewTimeToLive_ifItsDuplicateIsDiscarded(ChannelId channel) {
+    void aKeptOriginalGetsANewTimeToLive(ChannelId channel) {
         long first = publish(channel, order, "first", "WAITING");
         long wrong = publish(channel, order, "wrong", "PARKED");
         OffsetDateTime formerExpiry = message(first).expiresAt();
 
         whilePaused(channel, () -> {
-            follow(wrong, OTHER_IS_RIGHT);
+            follow(wrong, SAME, first);
             assertThat(message(first).state()).as("retried").isEqualTo(MessageState.OPEN);
         });
 
@@ -208,14 +203,14 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aCorrectedMessageIsNotRetried_ifTheOtherWasDeliveredAfterTheOperatorReadTheAdvice(ChannelId channel) {
+    void nothingIsKeptIfTheOtherWasDeliveredMeanwhile(ChannelId channel) {
         long wrong = publish(channel, order, "wrong", "WAITING");
         long corrected = publish(channel, order, "corrected", "PARKED");
-        Diagnosis read = diagnosis(corrected);
+        Page read = page(corrected);
         whilePaused(channel, () -> startReceivers(channel, order));
         awaitDelivery(wrong);
 
-        follow(corrected, read, OTHER_IS_WRONG);
+        assertThat(follow(read, SAME, corrected)).isFalse();
 
         assertThat(diagnosis(corrected).cause()).contains("which was delivered");
         assertBooked(channel, "wrong");
@@ -223,43 +218,43 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
-    void theLastCopyIsKept_ifTheRightOneWasDiscardedAfterTheOperatorReadTheAdvice(ChannelId channel) {
+    void theLastCopySurvivesIfTheOtherWasDiscardedMeanwhile(ChannelId channel) {
         long right = publish(channel, order, "first", "WAITING");
         long wrong = publish(channel, order, "wrong", "PARKED");
-        Diagnosis read = diagnosis(wrong);
+        Page read = page(wrong);
         leave(right, MessageState.DISCARDED);
         startReceivers(channel, order);
 
-        follow(wrong, read, OTHER_IS_RIGHT);
-        follow(wrong, "This one is wrong");
+        assertThat(follow(read, SAME, right)).isFalse();
+        needsEdit = true;
+        follow(wrong, LAST);
 
         assertBooked(channel, "edited");
     }
 
     @Test
-    void theLastCopyIsKept_ifAColleagueHasDiscardedTheParkedOneAfterTheOperatorReadTheAdvice() {
+    void theLastCopySurvivesIfThisOneWasDiscardedMeanwhile() {
         long wrong = publish(PAYMENTS, order, "wrong", "WAITING");
         long right = publish(PAYMENTS, order, "right", "PARKED");
-        Diagnosis read = diagnosis(right);
+        Page read = page(right);
         leave(right, MessageState.DISCARDED);
 
-        follow(right, read, OTHER_IS_WRONG);
+        assertThat(follow(read, SAME, right)).isFalse();
 
         assertThat(message(wrong).state()).isEqualTo(MessageState.WAITING);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theOtherCopyIsNotRetried_ifAColleagueDeliversThisOneJustBeforeItsDiscard(boolean entered) {
+    void nothingIsKeptIfThisOneWasDeliveredMeanwhile(boolean entered) {
         String instance = start("billing", order);
         long other = leave(publish(PAYMENTS, "mistyped-" + order, "first", "WAITING"), MessageState.PARKED);
         long copy = entered ? enter(PAYMENTS, instance, "PARKED") : publish(PAYMENTS, order, "second", "PARKED");
 
-        follow(
-                copy,
-                diagnosis(copy),
-                entered ? "Same event, still needed" : OTHER_IS_RIGHT,
-                () -> act("retry this one", copy));
+        Page read = page(copy);
+        retry(copy);
+
+        assertThat(follow(read, SAME, other)).isFalse();
 
         assertThat(message(other).state()).isEqualTo(MessageState.PARKED);
         assertBooked(PAYMENTS, entered ? "entered" : "second");
@@ -278,34 +273,15 @@ class ConflictAdviceTest {
         }
 
         assertThat(diagnosis(copy).choices())
-                .filteredOn(choice -> choice.contains(": discard this one"))
-                .hasSize(2)
-                .allSatisfy(choice -> assertThat(choice).contains("start events that need it now or later"));
+                .filteredOn(choice -> choice.contains(": discard"))
+                .singleElement()
+                .asString()
+                .contains("nobody needs it, now or later");
         lab.node.engine.getRuntimeService().deleteProcessInstance(early, "finished");
         start("listening", order);
-        follow(copy, removed ? "Same event, and they show" : "Same event, still needed");
+        follow(copy, removed ? NEEDED : SAME_AND_NEEDED);
 
         assertThat(notes).containsExactly("first", "second");
-    }
-
-    @Test
-    void aPaymentIsBookedOnce_ifAnUnlistedCopyWaitsUnderAnotherReference() {
-        long wrong = publish(PAYMENTS, order, "wrong", "WAITING");
-        long corrected = publish(PAYMENTS, order, "corrected", "PARKED");
-        reference += "-new";
-        long unlisted = publish(PAYMENTS, order, "sent again", "WAITING");
-
-        assertThat(diagnosis(corrected).copies())
-                .extracting(Diagnosis.Copy::row)
-                .containsExactly(wrong);
-        assertThat(diagnosis(corrected).nextStep()).containsSubsequence("not listed here", "Resolve a conflict");
-        // The manual's steps for several copies.
-        leave(wrong, MessageState.DISCARDED);
-        leave(unlisted, MessageState.DISCARDED);
-        startReceivers(PAYMENTS, order);
-        act("retry this one", corrected);
-
-        assertBooked(PAYMENTS, "corrected");
     }
 
     @Test
@@ -314,23 +290,9 @@ class ConflictAdviceTest {
         long second = publish(PAYMENTS, order, "second", "PARKED");
         startReceivers(PAYMENTS, order);
 
-        follow(second, SEPARATE);
+        follow(second, LAST);
 
         assertBooked(PAYMENTS, "second");
-    }
-
-    @Test
-    void anEnteredPaymentIsBookedOnce_ifTheOperatorMayNotEditTheWrongPublishedOne() {
-        String instance = start("billing", order);
-        long mistyped = publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING");
-        long entry = enter(PAYMENTS, instance, "PARKED");
-
-        assertThat(diagnosis(entry).nextStep()).containsSubsequence("you may not edit", "Resolve a conflict");
-        // The manual's steps for keeping the entered copy.
-        leave(mistyped, MessageState.DISCARDED);
-        act("retry this one", entry);
-
-        assertBooked(PAYMENTS, "entered");
     }
 
     @Test
@@ -341,13 +303,11 @@ class ConflictAdviceTest {
         long right = enter(PAYMENTS, instance, "OPEN");
         order = "stranger-" + order;
         long wrong = enter(PAYMENTS, stranger, "PARKED");
-        String cause = diagnosis(wrong).cause();
         String advice = diagnosis(wrong).nextStep();
-        leave(wrong, MessageState.DISCARDED);
+        follow(wrong, SAME, right);
         inbox.resume(PAYMENTS, "erika", "done");
 
-        assertThat(cause).contains("unless its wait has ended");
-        assertThat(advice).contains("a right one if there is one", "Check that it can still be delivered");
+        assertThat(advice).contains("keep the correct one");
         awaitDelivery(right);
         assertThat(bookings).containsExactly(message(right).correlationKey());
     }
@@ -360,7 +320,7 @@ class ConflictAdviceTest {
         long corrected = publish(channel, order, "corrected", "PARKED");
 
         assertThat(diagnosis(corrected).cause()).contains("which was discarded");
-        follow(corrected, "This one is right");
+        follow(corrected, LAST);
 
         assertBooked(channel, "corrected");
     }
@@ -372,7 +332,8 @@ class ConflictAdviceTest {
         long wrong = publish(channel, order, "wrong", "PARKED");
         startReceivers(channel, order);
 
-        follow(wrong, "This one is wrong");
+        needsEdit = true;
+        follow(wrong, LAST);
 
         assertBooked(channel, "edited");
     }
@@ -380,7 +341,7 @@ class ConflictAdviceTest {
     /** The inbox can't link the corrected message, which has another deduplication key and came before the repeat. */
     @ParameterizedTest
     @MethodSource("channelsAndEndsOfAnOriginal")
-    void aRepeatIsNotBooked_ifACorrectedMessageHasReplacedItsOriginal(ChannelId channel, MessageState state) {
+    void aRepeatOfAReplacedMessageIsNotBooked(ChannelId channel, MessageState state) {
         startReceivers(channel, order);
         String original = reference;
         leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), state);
@@ -390,12 +351,6 @@ class ConflictAdviceTest {
         long repeat = publish(channel, "mistyped-" + order, "mistyped again", "PARKED");
 
         assertThat(diagnosis(repeat).copies()).extracting(Diagnosis.Copy::state).containsExactly(state);
-        assertThat(diagnosis(repeat).choices())
-                .filteredOn(choice -> choice.contains("retry") && !choice.startsWith(SEPARATE))
-                .isNotEmpty()
-                .allSatisfy(choice -> assertThat(choice).contains("still needed"))
-                .allMatch(
-                        choice -> choice.contains("even one that has already received") == channel.equals(BROADCASTS));
         follow(repeat, NOT_NEEDED);
 
         assertThat(message(repeat).state()).isEqualTo(MessageState.DISCARDED);
@@ -403,40 +358,42 @@ class ConflictAdviceTest {
     }
 
     @Test
-    void theAdviceWarnsThatAnEditIntoTheDiscardedMessageLosesTheLastCopy() {
+    void anEditIntoTheDiscardedMessageSaysHowToBookIt() {
         leave(publish(PAYMENTS, order, "first", "WAITING"), MessageState.DISCARDED);
         long wrong = publish(PAYMENTS, order, "wrong", "PARKED");
+        startReceivers(PAYMENTS, order);
 
-        assertThat(diagnosis(wrong).nextStep()).contains("Don't make it an exact copy of the other");
-        inbox.editAndRetry(message(wrong).seen(), body(order, "first").getBytes(UTF_8), Map.of(), "erika", "as first");
+        assertThat(edit(wrong, body(order, "first"))).asString().contains("Refused", "if only by a space");
+        edit(wrong, body(order, "first") + " ");
 
-        assertThat(message(wrong).state()).isEqualTo(MessageState.DISCARDED);
+        awaitDelivery(wrong);
+        assertBooked(PAYMENTS, "first");
     }
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aCopyIsNotBookedAgain_ifTheOtherWasDeliveredAndIsGone(ChannelId channel) {
+    void aCopyOfARemovedDeliveryIsNotBookedAgain(ChannelId channel) {
         startReceivers(channel, order);
         long first = publish(channel, order, "first", "DONE");
         long copy = publish(channel, order, "second", "PARKED");
         remove(first);
 
-        assertThat(diagnosis(copy).cause()).contains("whose outcome is no longer known");
+        assertThat(diagnosis(copy).cause()).contains("whose outcome is no longer known", "Only your own systems");
         assertThat(diagnosis(copy).copies()).isEmpty();
-        follow(copy, "Same event, and your own systems show that");
+        follow(copy, ARRIVED);
 
         assertBooked(channel, "first");
     }
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aCopyIsBookedOnce_ifTheOtherWasDiscardedAndIsGone(ChannelId channel) {
+    void aCopyOfARemovedDiscardIsBookedOnce(ChannelId channel) {
         long first = leave(publish(channel, order, "first", "WAITING"), MessageState.DISCARDED);
         long copy = publish(channel, order, "second", "PARKED");
         remove(first);
         startReceivers(channel, order);
 
-        follow(copy, "Same event, and they show that");
+        follow(copy, NEEDED);
 
         assertBooked(channel, "second");
     }
@@ -496,22 +453,18 @@ class ConflictAdviceTest {
     /** The key has the characters that SQL's LIKE treats specially. Another key begins with it. */
     @ParameterizedTest
     @MethodSource("channels")
-    void aThirdCopyIsNotTakenForTheLast_ifTheFirstWasDiscardedAndTheSecondDelivered(ChannelId channel) {
+    void aThirdCopyIsComparedWithTheDeliveredSecond(ChannelId channel) {
         reference = "R_%!" + tests + "#2";
         publish(channel, "other-" + order, "unrelated", "WAITING");
         reference = "R_%!" + tests;
         startReceivers(channel, order);
         leave(publish(channel, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
         long second = publish(channel, order, "second", "PARKED");
-        follow(second, "This one is right");
+        follow(second, LAST);
         long third = publish(channel, "retyped-" + order, "third", "PARKED");
 
         assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(second);
-        follow(
-                third,
-                channel.equals(PAYMENTS)
-                        ? "Same event, and the other reached the right"
-                        : "Same event, and no listener");
+        follow(third, ARRIVED);
 
         assertBooked(channel, "second");
     }
@@ -525,11 +478,7 @@ class ConflictAdviceTest {
         long third = publish(channel, order, "third", "PARKED");
 
         assertThat(diagnosis(third).copies()).extracting(Diagnosis.Copy::row).containsExactly(first, second);
-        assertThat(diagnosis(third).nextStep())
-                .contains("a right one if there is one", "no copy has meanwhile reached")
-                .containsSubsequence("park it if it is wrong and open", "discard the other undelivered copies")
-                .doesNotContain("a copy reached");
-        follow(third, "Same event, still needed");
+        follow(third, SAME);
         startReceivers(channel, "next-" + order);
 
         assertThat(Stream.of(first, second).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
@@ -541,10 +490,10 @@ class ConflictAdviceTest {
     void noCopyIsLeftWaiting_ifOneOfThreeWasDelivered(ChannelId channel) {
         startReceivers(channel, order);
         long first = publish(channel, "next-" + order, "first", "WAITING");
-        act("retry this one", publish(channel, order, "second", "PARKED"));
+        retry(publish(channel, order, "second", "PARKED"));
         long third = publish(channel, order, "third", "PARKED");
 
-        follow(third, "Same event, and a copy reached");
+        follow(third, ARRIVED);
         startReceivers(channel, "next-" + order);
 
         assertThat(Stream.of(first, third).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
@@ -553,14 +502,14 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aSecondInstalmentIsBooked_ifARepeatOfTheDeliveredFirstIsDiscarded(ChannelId channel) {
+    void discardingARepeatLeavesTheSecondInstalment(ChannelId channel) {
         startReceivers(channel, order);
         publish(channel, order, "first", "DONE");
         long repeat = publish(channel, order, "first again", "PARKED");
         long second = publish(channel, order, "second", "PARKED");
         separateEvents.add(second);
 
-        follow(repeat, "Same event, and a copy reached");
+        follow(repeat, ARRIVED);
 
         assertThat(message(second).state()).isEqualTo(MessageState.PARKED);
         follow(second, SEPARATE);
@@ -569,14 +518,14 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aSecondInstalmentIsBooked_ifOneOfTwoUndeliveredCopiesOfTheFirstIsKept(ChannelId channel) {
+    void keepingTheFirstInstalmentLeavesTheSecond(ChannelId channel) {
         startReceivers(channel, order);
         publish(channel, "mistyped-" + order, "mistyped", "WAITING");
         long corrected = publish(channel, order, "first", "PARKED");
         long second = publish(channel, order, "second", "PARKED");
         separateEvents.add(second);
 
-        follow(corrected, "Same event, still needed");
+        follow(corrected, SAME);
 
         assertThat(message(second).state()).isEqualTo(MessageState.PARKED);
         follow(second, SEPARATE);
@@ -584,20 +533,20 @@ class ConflictAdviceTest {
     }
 
     @Test
-    void aCopyIsNotTakenForTheLast_ifThePaymentWasResentWithANewReference() {
+    void aCopyIsComparedWithAResendUnderAnotherReference() {
         startReceivers(PAYMENTS, order);
         leave(publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING"), MessageState.DISCARDED);
         long copy = publish(PAYMENTS, order, "second", "PARKED");
         reference += "-new";
         publish(PAYMENTS, order, "resent", "DONE");
 
-        follow(copy, "Same event, and the other reached the right");
+        follow(copy, ARRIVED);
 
         assertBooked(PAYMENTS, "resent");
     }
 
     @Test
-    void theOtherMessageIsNotSaidToBeGone_ifTheDeduplicationKeyIsTooLongToFindIt() {
+    void aCopyWithAnOverlongDeduplicationKeyIsBookedOnce() {
         reference += "x".repeat(200);
         long first = publish(PAYMENTS, order, "first", "WAITING");
         long copy = publish(PAYMENTS, order, "second", "PARKED");
@@ -605,15 +554,18 @@ class ConflictAdviceTest {
         assertThat(diagnosis(copy).cause())
                 .contains("Its last error names the first")
                 .doesNotContain("no longer");
-        assertThat(diagnosis(copy).nextStep()).startsWith("Your own systems show that no other message");
-        assertThat(diagnosis(copy).nextStep()).contains("Then discard the other undelivered copies");
+        assertThat(diagnosis(copy).cause()).contains("Discard an unlisted copy before you retry");
         assertThat(message(copy).error()).contains("row " + first);
+        leave(first, MessageState.DISCARDED);
+        startReceivers(PAYMENTS, order);
+        follow(copy, NEEDED);
+
+        assertBooked(PAYMENTS, "second");
     }
 
     @Test
-    void theDeadLetterJobHasTheAdviceOfTheDiagnosis() {
-        String instance = startReceivers(PAYMENTS, order).get(0);
-        long first = publish(PAYMENTS, order, "first", "DONE");
+    void theDeadLetterJobPointsToKeepAndStatesNothingStale() {
+        long first = publish(PAYMENTS, order, "first", "WAITING");
         long copy = publish(PAYMENTS, order, "second", "PARKED");
 
         Jobs jobs = new Jobs(lab);
@@ -621,20 +573,23 @@ class ConflictAdviceTest {
                 .getDeadLetterJobExceptionStacktrace(jobs.deadLetter(copy).getId())
                 .replaceAll("\\s+", " ");
 
+        assertThat(jobs.deadLetter(copy).getExceptionMessage()).startsWith(order + " DUPLICATE_CONFLICT");
         assertThat(report)
-                .contains(diagnosis(copy).cause(), "Check in the console that it still holds")
-                .contains("Row " + first + ", event paid, key " + order + ": delivered to " + instance)
-                .contains(diagnosis(copy).choices());
+                .contains("(row " + first + ")", "\"Keep this one\" in the console", "PubSubInboxService.keep")
+                .doesNotContain("which can still be delivered");
     }
 
     @ParameterizedTest
     @MethodSource("channels")
-    void aMistypedMessageIsCorrectedAndBookedOnce_ifAnOperatorEntersItsPaymentAsWell(ChannelId channel) {
+    void aMistypedMessageIsKeptAndEditedBesideAnEntry(ChannelId channel) {
         String instance = startReceivers(channel, order).get(0);
-        publish(channel, "mistyped-" + order, "mistyped", "WAITING");
+        long mistyped = publish(channel, "mistyped-" + order, "mistyped", "WAITING");
         long entry = enter(channel, instance, "PARKED");
 
-        follow(entry, "Same event");
+        assertThat(diagnosis(entry).nextStep()).contains("keep the published one");
+        assertThat(keep(page(entry), entry)).asString().contains("Refused", "Keep the published one");
+        needsEdit = true;
+        follow(entry, SAME, mistyped);
 
         assertBooked(channel, "edited");
     }
@@ -646,12 +601,10 @@ class ConflictAdviceTest {
         long mistyped = publish(PAYMENTS, "mistyped-" + order, "mistyped", "WAITING");
 
         whilePaused(PAYMENTS, () -> {
-            act("retry this one", mistyped);
+            retry(mistyped);
             long entry = enter(PAYMENTS, instance, "PARKED");
-            assertThat(diagnosis(entry).nextStep()).contains("first park the other if it is wrong");
-            leave(mistyped, MessageState.PARKED);
-            leave(entry, MessageState.DISCARDED);
-            act("edit the other", mistyped);
+            needsEdit = true;
+            follow(entry, SAME, mistyped);
         });
 
         awaitDelivery(mistyped);
@@ -691,21 +644,19 @@ class ConflictAdviceTest {
 
     @ParameterizedTest
     @MethodSource("channels")
-    void theRealMessageIsBookedOnce_ifTheManuallyEnteredCopyWasNotDelivered(ChannelId channel) {
+    void theRealMessageIsKeptBesideAnUndeliveredEntry(ChannelId channel) {
         String instance = startReceivers(channel, order).get(0);
         whilePaused(channel, () -> leave(enter(channel, instance, "OPEN"), MessageState.PARKED));
         long real = publish(channel, order, "real", "PARKED");
 
-        assertThat(diagnosis(real).nextStep())
-                .as("an entered message may be undeliverable, so it is never the one to keep")
-                .doesNotContain(OTHER_IS_RIGHT);
-        follow(real, "Same event");
+        assertThat(diagnosis(real).nextStep()).contains("keep the published one");
+        follow(real, SAME);
 
         assertBooked(channel, "real");
     }
 
     @Test
-    void retryingAKeylessBroadcastReachesTheInstancesThatItsManuallyEnteredCopyMissed() {
+    void aRetriedBroadcastReachesTheListenersThatItsEntryMissed() {
         List<String> orders = List.of("B-1", "B-2", "B-3", "B-4", "B-5");
         List<String> instances =
                 orders.stream().map(each -> start("shipping", each)).toList();
@@ -714,9 +665,8 @@ class ConflictAdviceTest {
         assertThat(bookings).containsExactly("B-1");
 
         assertThat(diagnosis(real).copies().get(0).instances()).containsExactly(instances.get(0));
-        assertThat(diagnosis(real).nextStep())
-                .contains("all waiting listeners, even one that has already received a copy");
-        follow(real, "Same event, and a listener still needs it");
+        assertThat(diagnosis(real).cause()).contains("all waiting listeners, even those that have had a copy");
+        follow(real, NEEDED);
 
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
     }
@@ -728,78 +678,138 @@ class ConflictAdviceTest {
         long entry = enter(BROADCASTS, startReceivers(BROADCASTS, order).get(0), "PARKED");
 
         assertThat(diagnosis(entry).copies().get(0).instances()).containsExactly(first);
-        assertThat(diagnosis(entry).nextStep()).contains("An entered broadcast reaches only one listener");
-        follow(entry, "Same event, and a listener still needs it");
+        assertThat(diagnosis(entry).cause()).contains("Row " + entry + " was entered, and is for one listener only");
+        follow(entry, NEEDED);
 
         assertThat(notes).containsExactly("mistyped", "entered");
     }
 
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aKeptMessageStaysParkedIfACopyWasRemoved(ChannelId channel) {
+        startReceivers(channel, order);
+        long first = publish(channel, order, "first", "DONE");
+        long second = publish(channel, order, "second", "PARKED");
+        long third = publish(channel, order, "third", "PARKED");
+        remove(first);
+
+        assertThat(keep(page(third), second)).isEqualTo(new RepairResult.Done(second, MessageState.PARKED));
+        follow(second, ARRIVED);
+
+        assertBooked(channel, "first");
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void noCopyIsBookedIfAllAreUnneeded(ChannelId channel) {
+        long first = publish(channel, order, "first", "WAITING");
+        long second = publish(channel, order, "second", "PARKED");
+
+        follow(second, NOT_NEEDED);
+        startReceivers(channel, order);
+
+        assertThat(Stream.of(first, second).map(row -> message(row).state())).containsOnly(MessageState.DISCARDED);
+        assertBooked(channel);
+    }
+
+    /** A conflict's page as the operator has loaded it, without the messages that report a separate event. */
+    private record Page(InboxMessage own, List<String> choices, List<InboxMessage> copies) {
+        Stream<InboxMessage> all() {
+            return Stream.concat(Stream.of(own), copies.stream());
+        }
+    }
+
+    private Page page(long row) {
+        Diagnosis diagnosis = diagnosis(row);
+        List<InboxMessage> copies = diagnosis.copies().stream()
+                .filter(copy -> !separateEvents.contains(copy.row()))
+                .map(copy -> message(copy.row()))
+                .toList();
+        return new Page(message(row), diagnosis.choices(), copies);
+    }
+
     private void follow(long row, String situation) {
-        follow(row, diagnosis(row), situation);
+        follow(row, situation, row);
     }
 
-    private void follow(long row, Diagnosis diagnosis, String situation) {
-        follow(row, diagnosis, situation, () -> {});
+    /** Loads the page again if the relay has looked at a waiting message meanwhile. */
+    private void follow(long row, String situation, long correct) {
+        for (int tries = 1; !follow(page(row), situation, correct); tries++) {
+            assertThat(tries).as("tries").isLessThan(10);
+        }
     }
 
-    /** Takes the one choice that begins with the given words, and does what it says, in its order. */
-    private void follow(long row, Diagnosis diagnosis, String situation, Runnable beforeTheFirstAction) {
-        List<String> choices = diagnosis.choices().stream()
+    /**
+     * Takes the one choice that begins with the given words, and does what it says. Returns false if nothing was done,
+     * because the page is outdated.
+     *
+     * @param correct the row to keep, if the choice says to keep one
+     */
+    private boolean follow(Page page, String situation, long correct) {
+        List<String> choices = page.choices().stream()
                 .filter(choice -> choice.startsWith(situation))
                 .toList();
-        assertThat(choices).as("%s in: %s", situation, diagnosis.nextStep()).hasSize(1);
-        String action = choices.get(0).substring(choices.get(0).indexOf(':'));
-        if (action.contains("reload this page") && !stillHolds(row, action)) {
-            return;
-        }
-        List<Long> others = diagnosis.copies().stream()
-                .filter(copy -> !action.contains("undelivered") || copy.state() != MessageState.DONE)
-                .map(Diagnosis.Copy::row)
-                .filter(other -> !action.contains("separate event") || !separateEvents.contains(other))
-                .toList();
-        beforeTheFirstAction.run();
-        Matcher step = STEP.matcher(action);
-        while (step.find()) {
-            String words = step.group().toLowerCase(Locale.ROOT);
-            for (long target : words.endsWith("the other") ? others : List.of(row)) {
-                if (!act(words, target)) {
-                    assertThat(action.substring(step.end()))
-                            .contains("Only if that succeeds, and no copy has meanwhile reached");
-                    return;
-                }
+        assertThat(choices).as("%s in: %s", situation, page.choices()).hasSize(1);
+        String action = choices.get(0).substring(choices.get(0).indexOf(':') + 2);
+        long row = page.own().id();
+        if (action.startsWith("keep the")) {
+            RepairResult result = keep(page, correct);
+            if (result instanceof RepairResult.NotAsSeen) {
+                return false;
             }
-            if (words.startsWith("edit")) {
-                return;
+            boolean parked = needsEdit || action.contains("which parks it");
+            assertThat(result)
+                    .isEqualTo(new RepairResult.Done(correct, parked ? MessageState.PARKED : MessageState.OPEN));
+            if (parked) {
+                retryOrEdit(correct, action);
+            } else {
+                awaitDeliveryUnlessPaused(correct);
             }
-        }
-    }
-
-    /** Returns whether the reloaded page shows that the message to keep can still be delivered. */
-    private boolean stillHolds(long row, String action) {
-        return action.contains("If this one is still parked")
-                ? message(row).state() == MessageState.PARKED
-                : diagnosis(row).cause().contains("can still be delivered");
-    }
-
-    /** Returns whether the action has succeeded. Unless its channel is paused, a retried message is delivered. */
-    private boolean act(String words, long row) {
-        if (message(row).state().successors().isEmpty()) {
-            return false;
-        } else if (words.startsWith("discard")) {
+        } else if (action.startsWith("discard all")) {
+            page.all().filter(MessageRepair::isUnfinished).forEach(copy -> leave(copy.id(), MessageState.DISCARDED));
+        } else if (action.equals("discard this one.")) {
             leave(row, MessageState.DISCARDED);
-            return true;
+        } else {
+            assertThat(action).startsWith("retry this one");
+            retryOrEdit(row, action);
         }
-        byte[] edited = body(order, "edited").getBytes(UTF_8);
-        Lab.eventually(
-                words,
-                () -> (words.startsWith("edit")
-                                ? inbox.editAndRetry(message(row).seen(), edited, Map.of(), "erika", "wrong")
-                                : inbox.retry(message(row).seen(), "erika"))
-                        instanceof RepairResult.Done);
+        return true;
+    }
+
+    private RepairResult keep(Page page, long row) {
+        Map<Boolean, List<InboxMessage.Seen>> kept =
+                page.all().map(InboxMessage::seen).collect(Collectors.partitioningBy(seen -> seen.id() == row));
+        return inbox.keep(
+                Objects.requireNonNull(kept.get(true)).get(0),
+                Objects.requireNonNull(kept.get(false)),
+                needsEdit,
+                "erika",
+                "compared");
+    }
+
+    private void retryOrEdit(long row, String action) {
+        if (needsEdit) {
+            assertThat(action).contains("edit");
+            assertThat(edit(row, body(order, "edited"))).isInstanceOf(RepairResult.Done.class);
+            awaitDeliveryUnlessPaused(row);
+        } else {
+            retry(row);
+        }
+    }
+
+    private RepairResult edit(long row, String body) {
+        return inbox.editAndRetry(message(row).seen(), body.getBytes(UTF_8), Map.of(), "erika", "wrong");
+    }
+
+    private void retry(long row) {
+        Lab.eventually("retried", () -> inbox.retry(message(row).seen(), "erika") instanceof RepairResult.Done);
+        awaitDeliveryUnlessPaused(row);
+    }
+
+    private void awaitDeliveryUnlessPaused(long row) {
         if (inbox.pauses().isEmpty()) {
             awaitDelivery(row);
         }
-        return true;
     }
 
     private Diagnosis diagnosis(long row) {
@@ -809,6 +819,9 @@ class ConflictAdviceTest {
             assertThat(diagnosis.cause() + diagnosis.nextStep()).doesNotContain("broadcast", "listener");
         }
         assertThat(diagnosis.nextStep()).isEqualTo(String.join(" ", diagnosis.choices()));
+        assertThat(Splitter.on(' ').split(diagnosis.nextStep()))
+                .as("the advice's words")
+                .hasSizeLessThanOrEqualTo(40);
         return diagnosis;
     }
 

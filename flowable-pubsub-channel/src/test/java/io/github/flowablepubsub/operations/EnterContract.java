@@ -302,8 +302,8 @@ public interface EnterContract {
         assertThat(diagnosis.enteredInstead()).isEqualTo(entered.id());
         assertThat(diagnosis.nextStep())
                 .contains(
-                        "Same event, and the other reached the right instance: discard this one",
-                        "Separate events, such as two instalments: retry this one");
+                        "Same event, and a copy reached the right instance: discard this one",
+                        "Separate events, or still needed: retry this one");
         service().discard(settled(first.messageId()).seen(), "erika", "entered");
         delivered(service().retry(settled(second.messageId()).seen(), "erika"));
         assertThat(lab().tasks(wait.instance())).isEqualTo(3);

@@ -62,7 +62,7 @@ class JobTextTest {
                 error,
                 false,
                 NOON);
-        return new JobText(message, content, null, showPayload, "https://a/console");
+        return new JobText(message, content, showPayload, "https://a/console");
     }
 
     @ParameterizedTest

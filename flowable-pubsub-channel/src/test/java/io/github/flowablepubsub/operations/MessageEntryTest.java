@@ -106,11 +106,10 @@ class MessageEntryTest {
         assertThat(real).hasSize(1);
         var parked = lab.inbox.messageInState(real.get(0).messageId(), "PARKED");
         assertThat(draft.ifRealMessageComes()).contains("parked as a conflict, because other listeners");
-        assertThat(service.diagnose(parked.id()).orElseThrow().nextStep())
-                .contains(
-                        "Same event, and no listener still needs it, now or later, and no instance should be started by it:"
-                                + " discard this one.")
-                .contains("reaches all waiting listeners, even one that has already received a copy.");
+        Diagnosis diagnosis = service.diagnose(parked.id()).orElseThrow();
+        assertThat(diagnosis.nextStep())
+                .contains("Same event, and nobody needs it, now or later: discard this one.", "still needed: retry");
+        assertThat(diagnosis.cause()).contains("reaches all waiting listeners, even those that have had a copy.");
 
         service.retry(service.get(parked.id()).orElseThrow().seen(), "erika");
 

@@ -50,6 +50,7 @@ final class Episodes {
         if (channel.deduplicates() && !channel.afterCorrelation()) {
             possible.addAll(
                     List.of(this::conflict, this::conflict, this::editIntoCorrection, this::editIntoCorrection));
+            possible.addAll(Collections.nCopies(3, this::keepOneCopy));
         } else if (channel.deduplicates() && channel.deadLetterTopic()) {
             possible.add(this::conflict);
         }
@@ -276,6 +277,29 @@ final class Episodes {
                     second,
                     dice.oneOf(
                             List.of(second.content(), second.content(), corrected, corrected.withRef(second.name()))));
+        }
+    }
+
+    /** An operator keeps one of two early copies, sometimes just as their receiver appears. */
+    private void keepOneCopy() {
+        Message first = script.message(dice.newKey(), "paid", Fault.NONE);
+        Message second = script.message(first.content().labelled(dice.newMessageName()));
+        for (Message copy : List.of(first, second)) {
+            script.publish(copy);
+            script.await(Pacing.Situation.NOTHING_OPEN);
+        }
+        boolean racing = dice.percent(30);
+        if (racing) {
+            script.startReceiversOf(List.of(first));
+        }
+        Message kept = dice.oneOf(List.of(first, second));
+        boolean park = dice.percent(30);
+        script.keep(kept, kept.equals(first) ? second : first, park);
+        if (park) {
+            script.edit(kept, kept.content().corrected(kept.content().key()));
+        }
+        if (!racing) {
+            script.startReceiversOf(List.of(first));
         }
     }
 

@@ -24,6 +24,8 @@ final class Operator {
     static final String ACTOR = "operator";
     static final String WHY = "system test";
     private static final int TRIES = 3;
+    private static final Set<MessageState> UNFINISHED =
+            Set.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED);
 
     private final Driver driver;
     private final Journal journal;
@@ -89,10 +91,41 @@ final class Operator {
 
     void discard(Message message) {
         MessageFacts facts = journal.facts(message);
-        Set<MessageState> unfinished = Set.of(MessageState.OPEN, MessageState.WAITING, MessageState.PARKED);
-        if (change(facts, unfinished, seen -> inbox.discard(seen, ACTOR, WHY)) instanceof RepairResult.Done) {
+        if (change(facts, UNFINISHED, seen -> inbox.discard(seen, ACTOR, WHY)) instanceof RepairResult.Done) {
             facts.discardedByOperator = true;
         }
+    }
+
+    void keep(Message message, Message other, boolean park) {
+        MessageFacts kept = journal.facts(message);
+        MessageFacts copy = journal.facts(other);
+        change(
+                copy,
+                UNFINISHED,
+                seen -> kept.row == null
+                        ? new RepairResult.NotAsSeen(seen.id(), null)
+                        : keep(kept, inbox.get(kept.row.id()).orElseThrow(), copy, seen, park));
+    }
+
+    private RepairResult keep(
+            MessageFacts kept, InboxMessage row, MessageFacts copy, InboxMessage.Seen seen, boolean park) {
+        Instant begin = Instant.now();
+        List<MessageFacts> heldBack = heldBackBehind(kept);
+        RepairResult result = inbox.keep(row.seen(), List.of(seen), park, ACTOR, WHY);
+        if (result instanceof RepairResult.Done done) {
+            copy.discardedByOperator = true;
+            if (!UNFINISHED.contains(row.state()) || park != (done.state() == MessageState.PARKED)) {
+                journal.report(kept.violation("was " + row.state() + ", and was kept as " + done.state()));
+            } else if (park) {
+                kept.parkedByOperator |= row.state() != MessageState.PARKED;
+            } else if (row.state() != MessageState.OPEN && !row.heldBack()) {
+                reopened(kept, begin);
+                heldBack.forEach(successor -> successor.timeToLiveFrom = begin);
+            }
+        } else if (result instanceof RepairResult.Refused refused && UNFINISHED.contains(row.state())) {
+            journal.report(kept.violation("could not be kept: " + refused.why()));
+        }
+        return result;
     }
 
     void edit(Message message, Content into) {
@@ -112,9 +145,16 @@ final class Operator {
             }
             facts.content = into;
             reopened(facts, begin);
-        } else if (result instanceof RepairResult.Refused refused) {
+        } else if (result instanceof RepairResult.Refused refused && !repeatsDiscarded(facts, into)) {
             journal.report(facts.violation("could not be edited: " + refused.why()));
         }
+    }
+
+    /** Returns whether an edit makes a message an exact copy of a discarded one, for which it may be refused. */
+    private static boolean repeatsDiscarded(MessageFacts facts, Content into) {
+        return facts.rivalsFor(into).stream()
+                .anyMatch(other ->
+                        other.is(MessageState.DISCARDED) && other.contents().anyMatch(into::equals));
     }
 
     /** Enters a message twice, as a double click does. */

@@ -91,6 +91,10 @@ final class Script {
         add(new Step.Edit(channel, message, into, dice.node()));
     }
 
+    void keep(Message kept, Message copy, boolean park) {
+        add(new Step.Keep(channel, kept, copy, park, dice.node()));
+    }
+
     void repair(Step.Repair.Action action, Message message) {
         add(new Step.Repair(channel, action, message, dice.node()));
     }

@@ -141,6 +141,18 @@ interface Step {
         }
     }
 
+    record Keep(ChannelSpec channel, Message kept, Message copy, boolean park, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.operator(node).keep(kept, copy, park);
+        }
+
+        @Override
+        public List<String> keys() {
+            return List.of(kept.content().key(), copy.content().key());
+        }
+    }
+
     record Repair(ChannelSpec channel, Action action, Message message, int node) implements Step {
         enum Action {
             RETRY,

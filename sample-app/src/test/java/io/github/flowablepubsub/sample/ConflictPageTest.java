@@ -109,53 +109,119 @@ class ConflictPageTest extends ConsoleFixture {
         assertThat(texts(".copies a[href$='q=" + instance + "']")).hasSize(1);
         Accessibility.check(browser);
         assertThat(dialogOf("Retry")).doesNotContain(WARNING);
-        assertThat(choice("Same event, and the other reached the right instance"))
-                .contains("discard this one");
+        assertThat(choice("Same event, and a copy reached the right instance")).contains("discard this one");
         confirm("Discard", "The message was discarded");
         assertThat(bookings).containsExactly("A-1001");
     }
 
     @Test
-    void aPaymentIsBookedOnItsOrder_ifTheOtherMessageReachedAnotherOne() throws IOException {
+    void aPaymentIsBookedIfItsCopyReachedAnotherOrder() throws IOException {
         begin(PAID, "A-2010");
         begin(PAID, "A-2001");
         publish(PAID, "A-2010", "P-2", "09:14", MessageState.DONE);
         long corrected = publish(PAID, "A-2001", "P-2", "09:40", MessageState.PARKED);
 
         assertThat(open(corrected, "misdelivered")).doesNotContain("Has received the other message");
-        assertThat(choice("Same event, still needed, and the other reached the wrong instance"))
-                .contains("retry this one");
+        assertThat(choice("Separate events, or still needed")).contains("retry this one");
         retry(corrected);
 
         assertThat(bookings).containsExactly("A-2010", "A-2001");
     }
 
     @Test
-    void everyDialogThatDeliversWarnsOfAnOtherMessageThatStillWaits_andLinksIt() throws IOException {
+    void aKeptCorrectionIsBookedInsteadOfTheTypo() throws IOException {
         begin(PAID, "A-3001");
         long mistyped = publish(PAID, "A-3010", "P-3", "09:14", MessageState.WAITING);
         long corrected = publish(PAID, "A-3001", "P-3", "09:40", MessageState.PARKED);
 
-        open(corrected, "waiting");
-        for (String button : List.of("Retry", "Edit and retry", "Deliver to this one")) {
+        assertThat(open(corrected, "waiting")).doesNotContain("Deliver to this one");
+        Accessibility.check(browser);
+        for (String button : List.of("Retry as a separate event", "Edit as a separate event", "Discard")) {
             assertThat(dialogOf(button)).as(button).contains("The other message, for A-3010, " + WARNING);
         }
-        assertThat(choice("Same event, still needed, and the other is wrong")).contains("first discard the other");
-        press("Deliver to this one");
-        browser.textWith("Only this receiver");
+        assertThat(choice("Same event")).contains("keep the correct one");
+        pressKeep(corrected);
+        browser.textWith("Row " + mistyped + ", for A-3010: it will be discarded");
         browser.wholePictures("conflict-dialog");
-        browser.click(By.cssSelector("dialog a[href$='#/" + mistyped + "']"));
-        browser.textWith("buffered until an instance waits");
-        confirm("Discard", "The message was discarded");
-
-        assertThat(open(corrected, "discarded")).contains("which was discarded");
-        assertThat(dialogOf("Deliver to this one")).doesNotContain(WARNING);
-        assertThat(choice("This one is right")).contains("retry it");
-        retry(corrected);
+        submit("Row " + corrected + " was kept");
+        awaitDelivery(corrected);
         begin(PAID, "A-3010");
 
         assertThat(message(mistyped).state()).isEqualTo(MessageState.DISCARDED);
         assertThat(bookings).containsExactly("A-3001");
+    }
+
+    @Test
+    void theOtherMessageCanBeKeptParked() throws IOException {
+        long first = publish(PAID, "A-6001", "P-6", "09:14", MessageState.WAITING);
+        long copy = publish(PAID, "A-6001", "P-6", "09:16", MessageState.PARKED);
+
+        open(copy, "both-early");
+        pressKeep(first);
+        browser.click(By.name("park"));
+        submit("Row " + first + " was kept, and is parked");
+        begin(PAID, "A-6001");
+        browser.click(By.cssSelector("#news a"));
+        browser.textWith("PARKED_BY_OPERATOR");
+
+        assertThat(bookings).isEmpty();
+        retry(first);
+        assertThat(message(copy).state()).isEqualTo(MessageState.DISCARDED);
+        assertThat(bookings).containsExactly("A-6001");
+    }
+
+    @Test
+    void anOutdatedPageKeepsNothing() throws IOException {
+        long first = publish(PAID, "A-7001", "P-7", "09:14", MessageState.WAITING);
+        long copy = publish(PAID, "A-7001", "P-7", "09:16", MessageState.PARKED);
+        open(copy, "outdated");
+        pressKeep(copy);
+        begin(PAID, "A-7001");
+        awaitDelivery(first);
+
+        submit("Nothing was done.*It is now delivered \\(row " + first + "\\)");
+
+        assertThat(message(copy).state()).isEqualTo(MessageState.PARKED);
+        assertThat(bookings).containsExactly("A-7001");
+    }
+
+    @Test
+    void theLastCopyOffersRetryInsteadOfKeep() throws IOException {
+        begin(PAID, "A-8001");
+        long mistyped = publish(PAID, "A-8010", "P-8", "09:14", MessageState.WAITING);
+        long corrected = publish(PAID, "A-8001", "P-8", "09:40", MessageState.PARKED);
+        discard(mistyped);
+
+        assertThat(open(corrected, "discarded")).contains("which was discarded").doesNotContain("Keep this one");
+        assertThat(dialogOf("Deliver to this one")).doesNotContain(WARNING);
+        assertThat(choice("Still needed")).contains("retry this one");
+        retry(corrected);
+
+        assertThat(bookings).containsExactly("A-8001");
+    }
+
+    @Test
+    void eachOfSeveralMessagesNeedsAnAnswer() throws IOException {
+        begin(PAID, "A-9001");
+        long mistyped = publish(PAID, "A-9010", "P-9", "09:14", MessageState.WAITING);
+        long instalment = publish(PAID, "A-9001", "P-9", "11:00", MessageState.PARKED);
+        long corrected = publish(PAID, "A-9001", "P-9", "09:40", MessageState.PARKED);
+        open(corrected, "instalments");
+        pressKeep(corrected);
+
+        answer(instalment, "Separate event: leave it");
+        assertThat(texts("dialog select:invalid")).hasSize(1);
+        answer(mistyped, "Separate event: leave it");
+        assertThat(texts("dialog select:invalid")).as("nothing to discard").hasSize(1);
+        answer(mistyped, "Same event: discard it");
+        Accessibility.check(browser);
+        browser.wholePictures("conflict-dialog-several");
+        submit("Row " + corrected + " was kept");
+        awaitDelivery(corrected);
+
+        assertThat(message(mistyped).state()).isEqualTo(MessageState.DISCARDED);
+        assertThat(message(instalment).state()).isEqualTo(MessageState.PARKED);
+        assertThat(bookings).containsExactly("A-9001");
     }
 
     @Test
@@ -165,15 +231,15 @@ class ConflictPageTest extends ConsoleFixture {
         long copy = publish(PAID, "A-4001", "P-4", "09:16", MessageState.PARKED);
         remove(first);
 
-        assertThat(open(copy, "gone")).contains("whose outcome is no longer known");
-        assertThat(choice("Same event, and your own systems show that")).contains("discard this one");
+        assertThat(open(copy, "gone")).contains("whose outcome is no longer known", "Only your own systems");
+        assertThat(choice("Same event, and a copy reached")).contains("discard this one");
         confirm("Discard", "The message was discarded");
 
         assertThat(bookings).containsExactly("A-4001");
     }
 
     @Test
-    void allCopiesAreShown_andTheOrderPageLeavesTheChoicesToTheMessagePage() throws IOException {
+    void onlyTheMessagePageComparesAllCopies() throws IOException {
         begin(PAID, "A-5001");
         publish(PAID, "A-5010", "P-5", "09:14", MessageState.WAITING);
         publish(PAID, "A-5100", "P-5", "09:20", MessageState.PARKED);
@@ -182,7 +248,7 @@ class ConflictPageTest extends ConsoleFixture {
         open(third, "several");
 
         assertThat(texts(".copies pre")).hasSize(3).first().asString().contains("<b>09:40</b>");
-        assertThat(dialogOf("Retry")).contains("for A-5010, " + WARNING, "for A-5100, " + WARNING);
+        assertThat(dialogOf("Retry as a separate event")).contains("for A-5010, " + WARNING, "for A-5100, " + WARNING);
         assertThat(show("/search?q=A-5001", "Timeline"))
                 .contains("Its page compares them")
                 .doesNotContain("Same event");
@@ -197,7 +263,7 @@ class ConflictPageTest extends ConsoleFixture {
         open(copy, "broadcast-delivered");
 
         assertThat(texts(".copies > *").get(1)).contains("Contract C-11", "Contract C-12");
-        assertThat(choice("Same event, and no listener still needs it")).contains("discard this one");
+        assertThat(choice("Same event, and nobody needs it")).contains("discard this one");
         confirm("Discard", "The message was discarded");
         assertThat(bookings).containsExactlyInAnyOrder("C-11", "C-12");
     }
@@ -209,14 +275,13 @@ class ConflictPageTest extends ConsoleFixture {
         long corrected = publish(REPRICED, "T-2", "R-2", "09:40", MessageState.PARKED);
 
         open(corrected, "broadcast-waiting");
-        assertThat(choice("Same event, still needed, and the other is wrong")).contains("first discard the other");
-        soon().until(() -> inbox.discard(message(mistyped).seen(), "erika", "typo") instanceof RepairResult.Done);
+        assertThat(choice("Same event")).contains("keep the correct one");
+        discard(mistyped);
         open(corrected, "broadcast-discarded");
-        assertThat(choice("This one is right")).contains("retry it");
+        assertThat(choice("Still needed")).contains("retry this one");
         remove(mistyped);
         open(corrected, "broadcast-gone");
-        assertThat(choice("Same event, and they show that a listener still needs it"))
-                .contains("retry this one");
+        assertThat(choice("Separate events, or still needed")).contains("retry this one");
         retry(corrected);
 
         assertThat(bookings).containsExactlyInAnyOrder("C-21", "C-22");
@@ -256,11 +321,32 @@ class ConflictPageTest extends ConsoleFixture {
 
     private void retry(long row) throws IOException {
         confirm("Retry", "The message was retried");
+        awaitDelivery(row);
+    }
+
+    private void awaitDelivery(long row) {
         soon().until(() -> message(row).state() == MessageState.DONE);
+    }
+
+    private void discard(long row) {
+        soon().until(() -> inbox.discard(message(row).seen(), "erika", "typo") instanceof RepairResult.Done);
+    }
+
+    private void pressKeep(long row) throws IOException {
+        browser.click(By.cssSelector("button[aria-label='Keep this one: row " + row + "']"));
+        browser.textWith("Keep row " + row + " parked, so that it can be edited");
+    }
+
+    private void answer(long row, String answer) {
+        browser.click(By.xpath("//dialog//label[starts-with(., 'Row " + row + ",')]//option[.='" + answer + "']"));
     }
 
     private void confirm(String button, String result) throws IOException {
         press(button);
+        submit(result);
+    }
+
+    private void submit(String result) throws IOException {
         browser.type(By.name("why"), "compared\n");
         browser.textWith(result);
     }

@@ -298,6 +298,29 @@ class InboxEndpointTest {
     }
 
     @Test
+    void keepAcceptsOnlyCopiesAsTheyAreNow() {
+        try (ConfigurableApplicationContext app = run(EXPOSED)) {
+            List<InboxMessage> parked = parked(app, 2);
+            String path = "/" + parked.get(0).id() + "/keep";
+            InboxMessage copy = parked.get(1);
+            String version = copy.id() + "/PARKED/" + copy.attempts() + "/" + copy.nextAttempt();
+            String body = "{\"actor\": \"erika\", \"why\": \"copy\", \"park\": true, \"others\": \"%s\"}";
+
+            for (String others : List.of(
+                    "", "7", version + ",", "x/PARKED/1/", "7/LOST/1/", "7/PARKED/1/noon", version + "," + version)) {
+                assertThat(http(app, path, body.formatted(others)).statusCode())
+                        .as(others)
+                        .isEqualTo(400);
+            }
+            HttpResponse<String> outdated = http(app, path, body.formatted(version.replace("PARKED", "WAITING")));
+            assertThat(outdated.statusCode()).isEqualTo(409);
+            assertThat(outdated.body()).contains("notAsSeen", "\"id\":" + copy.id());
+            assertThat(ok(app, path, body.formatted(version))).contains("\"state\":\"PARKED\"");
+            assertThat(ok(app, "/" + copy.id(), null)).contains("\"state\":\"DISCARDED\"");
+        }
+    }
+
+    @Test
     void anInvalidRequestIsAClientError() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             InboxMessage message = parked(app, 1).get(0);
@@ -629,7 +652,14 @@ class InboxEndpointTest {
                     .filteredOn(path -> !isForbidden(http(app, path, "{}"), "write-roles"))
                     .as("the changes that need no write role")
                     .containsOnly(
-                            "/retry", "/discard", "/1/retry", "/1/discard", "/1/park", "/1/deliver", "/sends/1/retry");
+                            "/retry",
+                            "/discard",
+                            "/1/retry",
+                            "/1/discard",
+                            "/1/park",
+                            "/1/keep",
+                            "/1/deliver",
+                            "/sends/1/retry");
             for (String path :
                     List.of("/orders/search", "/orders/all", "/instances/waiting?limit=0", "/messages/timeline?q=x")) {
                 assertThat(http(app, path, null).statusCode()).as(path).isEqualTo(400);
