@@ -53,7 +53,6 @@ class DeadConnectionTest {
                         .anyMatch(line -> line.startsWith("WARN Channel mute consumes nothing")));
                 await("a new connection").until(() -> isRunning(frozen));
                 await().during(Duration.ofSeconds(6))
-                        .atMost(Duration.ofSeconds(10))
                         .until(() -> !unanswered.pubsub.consumers().get(0).isUp());
                 assertThat(isRunning(alive)).isTrue();
                 assertThat(log.all()).noneMatch(line -> line.startsWith("WARN Channel quiet"));

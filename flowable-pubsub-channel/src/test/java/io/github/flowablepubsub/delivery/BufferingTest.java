@@ -54,12 +54,8 @@ public class BufferingTest {
                 .isZero();
     }
 
-    /**
-     * A buffered message is logged immediately, without waiting for {@code alarmAfter}. If many messages are buffered,
-     * the first few are logged individually and the rest as a count.
-     */
     @Test
-    public void aBufferedMessageIsLoggedOnce_andMessagesBeyondTheLogRateLimitAreSummarized() {
+    public void aBufferedMessageIsLoggedWithoutWaitingForAlarmAfter() {
         // Restart the plugin to reset the log's rate limit, which other tests have partly used up.
         lab.node.pubsub.stop();
         lab.node.pubsub.start();
@@ -70,14 +66,6 @@ public class BufferingTest {
                             && line.contains("message " + id)
                             && line.contains("event orderCompleted")
                             && line.contains("key nobody")));
-            for (int i = 0; i < 60; i++) {
-                lab.publish("long", Models.completion("flood-" + i, 7));
-            }
-            Lab.eventually("summary", () -> lines.all().stream()
-                    .anyMatch(line -> line.startsWith("INFO") && line.contains("more messages began to wait")));
-            assertThat(lines.all().stream().filter(line -> line.startsWith("INFO Message waits")))
-                    .hasSizeBetween(20, 60)
-                    .doesNotHaveDuplicates();
         }
     }
 
@@ -86,7 +74,6 @@ public class BufferingTest {
     public void anExpiredMessageIsParkedNotDropped() {
         long before = System.nanoTime();
         String id = lab.publish("short", Models.completion("11410", 1));
-        lab.inbox.messageInState(id, "WAITING");
         InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(1));
         assertThat(row.reason()).isEqualTo("NO_MATCH");

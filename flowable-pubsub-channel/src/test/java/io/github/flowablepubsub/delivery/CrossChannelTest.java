@@ -67,11 +67,11 @@ public class CrossChannelTest {
                 node.deployEvents(Map.of("e.event", Models.EVENT, "one.channel", channel("one")));
                 node.deployProcess(UNIQUE_START);
                 pool.setPoolMaximumActiveConnections(1);
+                pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE); // or the pool would end such a deadlock itself
                 for (int i = 0; i < 10; i++) {
                     server.publish("replies", ByteString.copyFromUtf8(Models.completion("u" + i % 5, i)), Map.of(), "");
                 }
-                await().atMost(Duration.ofSeconds(15))
-                        .until(() -> inbox.rows("STATE_ = 'DONE'").size() == 10);
+                await().until(() -> inbox.rows("STATE_ = 'DONE'").size() == 10);
                 assertThat(inbox.rows("REASON_ = 'UNIQUE_INSTANCE_EXISTS'")).hasSize(5);
                 assertThat(inbox.rows("REASON_ is null and ATTEMPTS_ = 1")).hasSize(5);
             }
@@ -111,7 +111,7 @@ public class CrossChannelTest {
 
     /** Five messages compete for the same unique start, enough to occupy all four relay threads if they blocked. */
     @Test
-    public void aSlowUniqueStartWithCompetingMessagesDoesNotDelayUnrelatedMessages() throws InterruptedException {
+    public void aSlowUniqueStartDoesNotDelayUnrelatedMessages() throws InterruptedException {
         Ledger ledger = new Ledger();
         String start =
                 """
@@ -139,14 +139,12 @@ public class CrossChannelTest {
             }
             ledger.begun.await();
             await("the other four to lose the race")
-                    .atMost(Duration.ofSeconds(10))
                     .until(() -> lab.inbox
                                     .rows("LAST_ERROR_ like '%LostRaceException%'")
                                     .size()
                             == 4);
             String other = lab.publish("others", Models.completion("w1", 1));
-            await().atMost(Duration.ofSeconds(10)) // the slow start times out after 20 seconds
-                    .until(() -> lab.inbox.messageInState(other, "DONE") != null);
+            lab.inbox.messageInState(other, "DONE");
             assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'starts' and STATE_ = 'DONE'"))
                     .isEmpty();
             ledger.open.countDown();
@@ -200,7 +198,7 @@ public class CrossChannelTest {
     }
 
     @Test
-    public void aMessageExpiresEvenWhileHundredsOfMessagesWithAnotherOrderKeyAreHeldBack() {
+    public void aMessageExpiresWhileHundredsOfOthersAreHeldBack() {
         Database database = TestDatabase.H2.create();
         InboxTable inbox = new InboxTable(database);
         try (PubSubServer server = PubSubServer.start()) {
@@ -211,7 +209,7 @@ public class CrossChannelTest {
                         "e.event",
                         Models.EVENT,
                         "c.channel",
-                        Models.channel("completed-sub", "{\"buffer\": {\"timeToLive\": \"PT4S\"}}")));
+                        Models.channel("completed-sub", "{\"buffer\": {\"timeToLive\": \"PT30M\"}}")));
                 for (int i = 0; i < 450; i++) {
                     server.publish("replies", ByteString.copyFromUtf8(Models.completion("long", i)), Map.of(), "");
                 }
@@ -219,11 +217,13 @@ public class CrossChannelTest {
                 String other = server.publish(
                         "replies", ByteString.copyFromUtf8(Models.completion("another", 1)), Map.of(), "");
                 inbox.messageInState(other, "WAITING");
+                inbox.ageRows("REASON_ = 'HELD_BACK'", Duration.ofHours(1));
+                inbox.age(other, Duration.ofMinutes(30));
                 InboxTable.Row parked = inbox.messageInState(other, "PARKED");
                 assertThat(parked.reason()).isEqualTo("NO_MATCH");
                 assertThat(inbox.rows("REASON_ = 'HELD_BACK'"))
                         .as("the queue is long yet")
-                        .hasSizeGreaterThan(100);
+                        .hasSize(449);
                 assertThat(inbox.rows(
                                 "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK' and NEXT_ATTEMPT_ < CURRENT_TIMESTAMP"))
                         .isEmpty();

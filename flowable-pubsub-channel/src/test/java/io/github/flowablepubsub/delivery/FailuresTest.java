@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxFilter;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +46,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FailuresTest {
 
     private static final String QUICK = "\"retry\": {\"initialDelay\": \"PT0.05S\", \"maxDelay\": \"PT0.2S\"%s}";
+
+    /** Makes the backoff so long that a message is retried only when the test has aged it. */
+    private static final String HOURLY =
+            "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\", \"giveUpAfter\": \"PT10H\"}}";
 
     private final Work work = new Work();
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("work", work));
@@ -100,7 +106,7 @@ class FailuresTest {
     @BeforeAll
     void start() {
         lab.channel("long-retry", "{" + QUICK.formatted("") + "}")
-                .channel("short-retry", "{" + QUICK.formatted(", \"giveUpAfter\": \"PT1S\"") + "}")
+                .channel("hourly", HOURLY)
                 .channel(
                         "withoutJob",
                         "{\"retry\": {\"giveUpAfter\": \"PT0S\"}, \"parking\": {\"deadLetterJob\": false}}")
@@ -177,14 +183,20 @@ class FailuresTest {
 
     // Regression test for camunda/camunda#1811
     @Test
-    void aMessageWhoseStepKeepsFailingIsParked_andItsInstanceIsUnchanged() {
+    void aFailingMessageIsParkedOnlyAfterGiveUpAfter() {
         work.fail("p3", Integer.MAX_VALUE, () -> new IllegalStateException("never ever"));
         String instance = lab.startOrder("working", "p3");
-        String id = lab.publish("short-retry", Models.completion("p3", 1));
-        InboxTable.Row row = lab.inbox.messageInState(id, "PARKED");
+        String id = lab.publish("hourly", Models.completion("p3", 1));
+        assertThat(afterAttempt(id, 1).state()).isEqualTo("OPEN");
+        lab.inbox.age(id, Duration.ofHours(9));
+        assertThat(afterAttempt(id, 2).state()).isEqualTo("OPEN");
+
+        lab.inbox.age(id, Duration.ofHours(1));
+
+        InboxTable.Row row = afterAttempt(id, 3);
+        assertThat(row.state()).isEqualTo("PARKED");
         assertThat(row.reason()).isEqualTo("PROCESS_FAILED");
-        assertThat(row.error()).contains("never ever", "Given up after 1 second");
-        assertThat(row.attempts()).as("retried for a second").isBetween(5, 40);
+        assertThat(row.error()).contains("never ever", "Given up after 10 hours");
         assertThat(lab.tasks(instance)).isZero();
         assertThat(lab.node
                         .engine
@@ -251,22 +263,33 @@ class FailuresTest {
     }
 
     @Test
-    void anOperatorsRetryResetsTheRetryLimitEvenIfTheNextAttemptHitsADatabaseFailure() {
-        AtomicInteger run = new AtomicInteger();
-        work.fail("f1", Integer.MAX_VALUE, () -> switch (run.incrementAndGet()) {
-            case 2 -> new FlowableException("x", new SQLTransientException("briefly down"));
-            default -> new IllegalStateException("Run " + run.get());
-        });
+    void anOperatorsRetryRestartsGiveUpAfterDespiteADatabaseFailure() {
+        Supplier<Throwable> broken = () -> new IllegalStateException("broken");
+        work.fail("f1", Integer.MAX_VALUE, broken);
         lab.startOrder("working", "f1");
-        String id = lab.publish("short-retry", Models.completion("f1", 1));
-        InboxTable.Row first = lab.inbox.messageInState(id, "PARKED");
-        assertThat(first.reason()).isEqualTo("PROCESS_FAILED");
-        run.set(1); // makes the next attempt fail with the database error
-        repair(first);
-        Lab.eventually("parked again", () -> run.get() > 3 && state(id).equals("PARKED"));
-        assertThat(lab.inbox.rows("MESSAGE_ID_ = '" + id + "'").get(0).attempts())
-                .as("a new series of its own")
-                .isGreaterThan(4);
+        String id = lab.publish("hourly", Models.completion("f1", 1));
+        afterAttempt(id, 1);
+        lab.inbox.age(id, Duration.ofHours(10));
+        InboxTable.Row parked = lab.inbox.messageInState(id, "PARKED");
+
+        work.fail("f1", Integer.MAX_VALUE, () -> new FlowableException("x", new SQLTransientException("briefly down")));
+        repair(parked);
+        assertThat(afterAttempt(id, 1).reason()).isEqualTo("INFRASTRUCTURE_FAILED");
+        work.fail("f1", Integer.MAX_VALUE, broken);
+        lab.inbox.age(id, Duration.ofHours(1));
+
+        assertThat(afterAttempt(id, 2).state()).as("a new series of failures").isEqualTo("OPEN");
+        lab.inbox.age(id, Duration.ofHours(10));
+        assertThat(afterAttempt(id, 3).state()).isEqualTo("PARKED");
+    }
+
+    /** Returns the message's row once the outcome of that delivery attempt is recorded. */
+    private InboxTable.Row afterAttempt(String messageId, int attempt) {
+        String recorded =
+                "MESSAGE_ID_ = '%s' and ATTEMPTS_ = %d and REASON_ <> 'IN_WORK'".formatted(messageId, attempt);
+        return await("attempt " + attempt)
+                .until(() -> lab.inbox.rows(recorded), rows -> !rows.isEmpty())
+                .get(0);
     }
 
     @Test

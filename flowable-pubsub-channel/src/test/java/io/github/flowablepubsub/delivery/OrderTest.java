@@ -232,8 +232,8 @@ class OrderTest {
 
     // Regression test for camunda/camunda#2446, gruelbox/transaction-outbox#788
     @Test
-    void aFailingMessageHoldsBackOnlyMessagesWithTheSameOrderKey() {
-        ledger.failures.put("h1", new AtomicInteger(8));
+    void aFailingMessageHoldsBackOnlyItsOwnKey() {
+        ledger.failures.put("h1", new AtomicInteger(Integer.MAX_VALUE));
         lab.startOrder("observe", "h1");
         lab.startOrder("observe", "h2");
         String failing = publish("started", "h1");
@@ -244,6 +244,7 @@ class OrderTest {
         assertThat(row(failing).state()).isEqualTo("OPEN");
         assertThat(row(behind).state()).isEqualTo("OPEN");
         assertThat(row(behind).attempts()).isZero();
+        ledger.failures.remove("h1");
         lab.inbox.messageInState(behind, "DONE");
         assertThat(ledger.of("h1")).containsExactly("started", "finished");
     }

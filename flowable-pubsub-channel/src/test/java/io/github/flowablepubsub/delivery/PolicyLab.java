@@ -163,6 +163,12 @@ final class PolicyLab implements AutoCloseable {
                             == 1);
         }
 
+        /** Lets an hour pass for the message, once it waits. */
+        void outlived(String id) {
+            lab.inbox.messageInState(id, "WAITING");
+            lab.inbox.age(id, Duration.ofHours(1));
+        }
+
         String completed() {
             return publish(COMPLETED, order);
         }

@@ -149,7 +149,11 @@ final class PolicySituations {
                             ByteString.copyFromUtf8(PolicyLab.body(PolicyLab.COMPLETED, c.order)),
                             Map.of("deadline", value)));
         }
-        situations.put("nobody waits for longer than its time to live", PolicyLab.Case::completed);
+        situations.put("nobody waits for longer than its time to live", c -> {
+            String id = c.completed();
+            c.outlived(id);
+            return id;
+        });
         situations.put("the process fails", c -> {
             c.fail(Integer.MAX_VALUE);
             c.instance();
@@ -257,6 +261,12 @@ final class PolicySituations {
         situations.put("nobody waits for longer than alarmAfter", c -> {
             String id = c.completed();
             c.alarmed(id);
+            return id;
+        });
+        situations.put("nobody waits for longer than alarmAfter, then for its time to live", c -> {
+            String id = c.completed();
+            c.alarmed(id);
+            c.outlived(id);
             return id;
         });
         situations.put("nobody waits for longer than alarmAfter, then an instance comes", c -> {

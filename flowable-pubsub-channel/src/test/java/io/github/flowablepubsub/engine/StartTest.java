@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.Lab;
@@ -78,7 +79,7 @@ class StartTest {
     /** Consumer and relay status are kept in memory, so a hanging database does not slow down a health check. */
     // Regression test for spring-cloud-gcp#3438
     @Test
-    void readingConsumerAndRelayStatusDoesNotBlockWhileTheDatabaseHangs() throws InterruptedException {
+    void statusIsReadableWhileTheDatabaseHangs() throws InterruptedException {
         AtomicBoolean hangs = new AtomicBoolean();
         CountDownLatch open = new CountDownLatch(1);
         CountDownLatch hanging = new CountDownLatch(1);
@@ -87,7 +88,7 @@ class StartTest {
                 StartTest.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
                     if (hangs.get()) {
                         hanging.countDown();
-                        assertThat(open.await(20, TimeUnit.SECONDS)).isTrue();
+                        open.await();
                     }
                     try {
                         return method.invoke(pool, arguments);
@@ -100,13 +101,13 @@ class StartTest {
             hangs.set(true);
             try {
                 server.publish("replies", Models.completion("hangs", 1), Map.of());
-                assertThat(hanging.await(10, TimeUnit.SECONDS)).isTrue();
-                long begin = System.nanoTime();
-                for (int i = 0; i < 1000; i++) {
-                    assertThat(node.pubsub.consumers()).hasSize(1);
-                    assertThat(node.pubsub.isRelayRunning()).isTrue();
-                }
-                assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
+                assertThat(hanging.await(1, TimeUnit.MINUTES)).isTrue();
+                assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+                    for (int i = 0; i < 1000; i++) {
+                        assertThat(node.pubsub.consumers()).hasSize(1);
+                        assertThat(node.pubsub.isRelayRunning()).isTrue();
+                    }
+                });
             } finally {
                 hangs.set(false);
                 open.countDown();

@@ -77,7 +77,7 @@ abstract class JourneyContract {
         started = Lab.start(kind.createHostile(), Map.of("work", work));
         second = lab().anotherNode();
         lab().channel("fixed", "{" + QUICK.formatted("") + "}")
-                .channel("short", "{\"buffer\": {\"timeToLive\": \"PT0.3S\"}}")
+                .channel("short", "{\"buffer\": {\"timeToLive\": \"PT30M\"}}")
                 .channel(
                         "short-retry",
                         "{" + QUICK.formatted(", \"giveUpAfter\": \"PT0S\"") + "}",
@@ -172,6 +172,8 @@ abstract class JourneyContract {
     @Test
     void aMessageWhoseTimeToLiveIsOverIsParked() {
         String id = lab().publish("short", Models.completion("nobody", 1));
+        lab().inbox.messageInState(id, "WAITING");
+        lab().inbox.age(id, Duration.ofMinutes(30));
         InboxTable.Row row = lab().inbox.messageInState(id, "PARKED");
         assertThat(row.reason()).isEqualTo("NO_MATCH");
         assertThat(row.attempts()).as("looked up, and once more at the end").isEqualTo(2);

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -8,6 +9,8 @@ import java.sql.ResultSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the inbox table with plain SQL, as an operator does. */
@@ -77,6 +80,22 @@ public final class InboxTable {
                                 .findFirst()
                                 .orElse(null),
                         row -> row != null && row.state().equals(state));
+    }
+
+    /**
+     * Lets time pass for a message without waiting, by moving the times of its row into the past. Call it while no
+     * delivery attempt of the message is running.
+     */
+    public void age(String messageId, Duration time) {
+        assertThat(ageRows("MESSAGE_ID_ = '" + messageId + "'", time)).isOne();
+    }
+
+    /** Does what {@link #age} does for all rows that meet the condition, and returns their number. */
+    public int ageRows(String where, Duration time) {
+        String earlier = Stream.of("RECEIVED_AT_", "NEXT_ATTEMPT_", "EXPIRES_AT_", "FAILED_SINCE_", "WAITING_SINCE_")
+                .map(column -> "%1$s = %1$s - interval '%2$d' second".formatted(column, time.toSeconds()))
+                .collect(Collectors.joining(", "));
+        return sql("update FLW_PUBSUB_INBOX set " + earlier + " where " + where);
     }
 
     public int sql(String sql) {

@@ -39,7 +39,7 @@ public final class Ledger implements JavaDelegate {
         try {
             if (order.startsWith("slow")) {
                 begun.countDown();
-                assertThat(open.await(20, TimeUnit.SECONDS)).isTrue();
+                assertThat(open.await(3, TimeUnit.MINUTES)).isTrue();
             }
             AtomicInteger failing = failures.get(order + "/" + position);
             if (failing != null && failing.decrementAndGet() >= 0) {

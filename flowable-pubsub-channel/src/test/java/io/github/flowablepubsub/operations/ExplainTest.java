@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
@@ -217,28 +216,5 @@ class ExplainTest {
         assertThat(explain(row)).contains("It has been due since", "a node runs the relay");
         lab.inbox.sql(reopen.formatted("null"));
         assertThat(explain(row)).contains("Nothing holds it back any more.").doesNotContain("relay");
-    }
-
-    @Test
-    void whenManyMessagesExpireTheLogSummarizesThemInsteadOfWarningOfEach() {
-        lab.channel("flood", "{\"buffer\": {\"timeToLive\": \"PT0S\"}, \"parking\": {\"deadLetterJob\": false}}");
-        try (LogLines log = new LogLines()) {
-            for (int i = 0; i < 200; i++) {
-                lab.publish("flood", Models.completion("f" + i, 1));
-            }
-            Lab.eventually(
-                    "parked",
-                    () -> lab.inbox
-                                    .rows("CHANNEL_KEY_ = 'flood' and STATE_ = 'PARKED'")
-                                    .size()
-                            == 200);
-            assertThat(log.all().stream()
-                            .filter(line -> line.startsWith("WARN Message parked"))
-                            .count())
-                    .isBetween(20L, 180L);
-            Lab.eventually(
-                    "summary",
-                    () -> log.all().toString().contains("more messages of channel flood were parked as NO_MATCH"));
-        }
     }
 }

@@ -31,22 +31,22 @@ class PauseTest {
             "'buffer': {'timeToLive': 'PT2S'}, 'parking': {'onNoMatch': 'discard', 'laterMessages': 'wait'}";
 
     @Test
-    void aReceiverThatAppearsDuringAPauseGetsItsMessageHoweverSlowlyTheBacklogDrains() {
+    void aSlowBacklogAfterAPauseExpiresNoDeliverableMessage() {
         try (BillingLab lab = new BillingLab()) {
             ChannelId orders = lab.channel(
-                    "orders", "{" + EXPIRING.replace("PT2S", "PT4S") + "}", "{'maxConcurrentDeliveries': 1}");
+                    "orders", "{" + EXPIRING.replace("PT2S", "PT30M") + "}", "{'maxConcurrentDeliveries': 1}");
             BillingLab.Gate service = lab.block("order");
             IntStream.range(0, 5).forEach(i -> lab.publish("orders", "paid", "order" + i));
             soon().until(() -> lab.database.rows("WAITING") == 5);
             pause(lab.operator, orders);
-            soon().until(() -> lab.database.count("FLW_PUBSUB_INBOX", "EXPIRES_AT_ < current_timestamp") == 5);
+            lab.inbox.ageRows("1 = 1", Duration.ofHours(1));
             IntStream.range(0, 5).forEach(i -> lab.start("order" + i));
             soon().until(() -> lab.database.rows("OPEN") == 5);
 
             lab.operator.resume(orders, "erika", null);
-            soon().until(() ->
-                    lab.database.count("FLW_PUBSUB_PAUSE", "CHANGED_AT_ < dateadd(second, -4, current_timestamp)")
-                            == 1);
+            service.awaitArrivals(1);
+            lab.inbox.ageRows("1 = 1", Duration.ofHours(1));
+            lab.inbox.sql("update FLW_PUBSUB_PAUSE set CHANGED_AT_ = CHANGED_AT_ - interval '1' hour");
             service.open();
 
             soon().until(() -> lab.database.rows("OPEN") == 0);
@@ -56,17 +56,15 @@ class PauseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"discard", "sql"})
-    void timeSpentHeldBackByAParkedMessageDoesNotCountTowardsExpiry(String repair) {
+    void timeBehindAParkedMessageDoesNotCountTowardsExpiry(String repair) {
         try (BillingLab lab = new BillingLab(settings -> settings.setSweepInterval(Duration.ofMillis(200)))) {
-            lab.channel("orders", "{" + EXPIRING + "}");
+            lab.channel("orders", "{" + EXPIRING.replace("PT2S", "PT30M") + "}");
             lab.start("A-1");
             lab.start("A-1");
             InboxMessage ambiguous = lab.message(lab.publish("orders", "paid", "A-1"), "PARKED");
             String successor = lab.publish("orders", "shipped", "A-1");
             assertThat(lab.message(successor, "WAITING").heldBack()).isTrue();
-            soon().until(() ->
-                    lab.database.count("FLW_PUBSUB_INBOX", "RECEIVED_AT_ < dateadd(second, -2, current_timestamp)")
-                            == 2);
+            lab.inbox.age(successor, Duration.ofHours(1));
 
             if (repair.equals("sql")) {
                 lab.inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + ambiguous.id());
@@ -74,6 +72,11 @@ class PauseTest {
                 lab.operator.discard(ambiguous.seen(), "erika", "wrong");
             }
 
+            soon().until(() -> lab.database.count("FLW_PUBSUB_INBOX", "REASON_ = 'NO_MATCH'") == 1);
+            assertThat(lab.database.rows("WAITING"))
+                    .as("not expired at its release")
+                    .isOne();
+            lab.inbox.age(successor, Duration.ofMinutes(30));
             InboxMessage expired = lab.message(successor, "DISCARDED");
             assertThat(expired.attempts())
                     .as("one attempt at its release, and one at its expiry")

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -103,9 +104,10 @@ class ClaimCheckTest {
 
     @Test
     @Tag("extended")
-    void aMessageWhoseBodyCannotBeFetchedIsEventuallyParked_andDoesNotDelayOtherOrderKeys() {
+    void aMissingBodyBlocksOnlyItsKeyUntilItIsParked() {
         Storage storage = new Storage(Map.of("large-orders/there.json", "{\"items\": 1}"));
-        try (Lab lab = start(storage, "{\"initialDelay\": \"PT0.1S\", \"giveUpAfter\": \"PT3S\"}")) {
+        try (Lab lab =
+                start(storage, "{\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\", \"giveUpAfter\": \"PT3H\"}")) {
             String first = lab.startOrder("large", "g1");
             String second = lab.startOrder("large", "g2");
             String lost = publish(lab, "g1", "gone.json");
@@ -114,12 +116,16 @@ class ClaimCheckTest {
 
             lab.inbox.messageInState(otherOrder, "DONE");
             assertThat(lab.tasks(second)).isEqualTo(1);
+            Lab.eventually(
+                    "failed",
+                    () -> !lab.inbox.rows("REASON_ = 'PROCESS_FAILED'").isEmpty());
             assertThat(lab.inbox.rows("STATE_ = 'OPEN'")).hasSize(2);
 
+            lab.inbox.age(lost, Duration.ofHours(3));
             InboxTable.Row parked = lab.inbox.messageInState(lost, "PARKED");
             assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
-            assertThat(parked.error()).contains("Given up after 3 seconds", "can't be fetched");
-            assertThat(parked.attempts()).isGreaterThan(2);
+            assertThat(parked.error()).contains("Given up after 3 hours", "can't be fetched");
+            assertThat(parked.attempts()).isEqualTo(2);
             lab.inbox.messageInState(sameOrder, "DONE");
             assertThat(lab.tasks(first)).isEqualTo(1);
         }

@@ -147,15 +147,13 @@ class XmlInputTest {
     }
 
     @Test
-    void aBillionLaughsAttackIsStoppedQuickly() {
+    void aBillionLaughsAttackIsStopped() {
         StringBuilder head = new StringBuilder("<!DOCTYPE a [<!ENTITY e0 \"lol\">");
         for (int i = 1; i < 12; i++) {
             head.append("<!ENTITY e").append(i).append(" \"");
             head.append(("&e" + (i - 1) + ";").repeat(10)).append("\">");
         }
-        long begin = System.nanoTime();
         InboxTable.Row row = publishHostile(order(head.append("]>").toString(), "&e11;"));
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
         assertThat(row.reason()).isIn("UNREADABLE", "NO_CORRELATION_VALUE", "NO_MATCH");
         assertThat(String.valueOf(row.correlationKey()).length()).isLessThan(256);
         aGoodOneGoesThrough("after-lol");

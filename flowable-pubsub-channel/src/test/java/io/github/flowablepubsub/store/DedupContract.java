@@ -329,7 +329,7 @@ interface DedupContract {
             Collections.reverse(messages);
         }
         return () -> {
-            together.await(10, TimeUnit.SECONDS);
+            together.await(1, TimeUnit.MINUTES);
             for (int tries = 1; ; tries++) {
                 try {
                     return bench().store

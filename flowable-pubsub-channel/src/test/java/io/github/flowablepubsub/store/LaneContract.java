@@ -46,10 +46,10 @@ interface LaneContract {
         try {
             Future<List<String>> skipped =
                     bench().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "key")));
-            assertThat(skipped.get(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(skipped.get(1, TimeUnit.MINUTES)).isEmpty();
             Future<List<String>> other =
                     bench().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "KEY")));
-            assertThat(other.get(5, TimeUnit.SECONDS)).containsExactly("KEY");
+            assertThat(other.get(1, TimeUnit.MINUTES)).containsExactly("KEY");
         } finally {
             release.countDown();
         }

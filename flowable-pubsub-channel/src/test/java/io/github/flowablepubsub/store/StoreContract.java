@@ -75,7 +75,7 @@ interface StoreContract {
                 .toList();
         CyclicBarrier together = new CyclicBarrier(2);
         Callable<Integer> writer = () -> {
-            together.await(10, TimeUnit.SECONDS);
+            together.await(1, TimeUnit.MINUTES);
             return storeUntilDone(channel, messages);
         };
         Future<Integer> one = bench().elsewhere(writer);
@@ -157,7 +157,7 @@ interface StoreContract {
         try {
             Deduplicated stored = bench().elsewhere(
                             () -> bench().store(channel, List.of(first, InboxBench.message(channel, "2", "key"))))
-                    .get(5, TimeUnit.SECONDS);
+                    .get(1, TimeUnit.MINUTES);
             assertThat(stored.fresh()).hasSize(1);
         } finally {
             release.countDown();
@@ -172,7 +172,7 @@ interface StoreContract {
     /** Waits inside a transaction for a signal from another thread. */
     static void await(CountDownLatch latch) {
         try {
-            if (!latch.await(20, TimeUnit.SECONDS)) {
+            if (!latch.await(3, TimeUnit.MINUTES)) {
                 throw new IllegalStateException("No sign of the other thread");
             }
         } catch (InterruptedException e) {

@@ -60,7 +60,7 @@ interface WakeUpContract {
         try {
             Future<List<Long>> opened =
                     bench().callElsewhere(session -> session.inbox().openUnlocked(List.of(free, held, open)));
-            assertThat(opened.get(5, TimeUnit.SECONDS)).containsExactly(free);
+            assertThat(opened.get(1, TimeUnit.MINUTES)).containsExactly(free);
         } finally {
             release.countDown();
         }

@@ -108,7 +108,8 @@ class StoreThenAckTest {
         Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(2)); // let database retries accumulate
         assertThat(fragile.refusals.get() - before)
                 .as("a few tries in two seconds")
-                .isBetween(1L, 20L);
+                .isLessThanOrEqualTo(20L);
+        Lab.eventually("tried again", () -> fragile.refusals.get() > before);
         assertThat(server.stats(SUB).nacks() - beforeNacks).isLessThan(500);
         assertThat(server.stats(SUB).acks()).isZero();
         assertThat(inbox.rows()).isEmpty();
@@ -155,9 +156,7 @@ class StoreThenAckTest {
         List<String> ids = new ArrayList<>(warm);
         ids.addAll(publish(1, 1));
         // No other message follows, so this wait would time out if the consumer stored only full batches.
-        await("the single one")
-                .atMost(Duration.ofSeconds(10))
-                .until(() -> inbox.rows().size() == 2);
+        await("the single one").until(() -> inbox.rows().size() == 2);
         awaitStoredOnce(ids);
         assertThat(fragile.insertingCommits.get() - before).isEqualTo(1);
         ids.addAll(publish(2, 2000));

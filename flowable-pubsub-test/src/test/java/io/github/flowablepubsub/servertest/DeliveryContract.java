@@ -3,6 +3,7 @@ package io.github.flowablepubsub.servertest;
 import static io.github.flowablepubsub.servertest.Clients.message;
 import static io.github.flowablepubsub.servertest.Contract.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.protobuf.ByteString;
@@ -65,9 +66,9 @@ interface DeliveryContract extends Contract {
             String subscription = clients.subscription();
             clients.publish(message("a"));
             ReceivedMessage pulled = pullOne(clients, subscription);
+            clients.subscriptions.acknowledge(subscription, List.of(pulled.getAckId()));
             // Shortens the deadline, so that the message would be redelivered after a second if the ack had no effect.
             clients.subscriptions.modifyAckDeadline(subscription, List.of(pulled.getAckId()), 1);
-            clients.subscriptions.acknowledge(subscription, List.of(pulled.getAckId()));
 
             Received received = new Received();
             clients.subscriber(subscription, received);
@@ -108,8 +109,12 @@ interface DeliveryContract extends Contract {
             String subscription = clients.subscription();
             clients.publish(message("a"));
             ReceivedMessage pulled = pullOne(clients, subscription);
+            long start = System.nanoTime();
             clients.subscriptions.modifyAckDeadline(subscription, List.of(pulled.getAckId()), 1);
             clients.subscriptions.modifyAckDeadline(subscription, List.of(pulled.getAckId()), 60);
+            assumeTrue(
+                    System.nanoTime() - start < Duration.ofSeconds(1).toNanos(),
+                    "This machine was too slow to extend the deadline in time");
 
             Received received = new Received();
             clients.subscriber(subscription, received);

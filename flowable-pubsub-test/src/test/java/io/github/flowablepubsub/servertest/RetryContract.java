@@ -74,17 +74,28 @@ interface RetryContract extends Contract {
         assumeWithout(Gap.NACKED_MESSAGE_NOT_FIRST);
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setEnableMessageOrdering(true)
-                    .setRetryPolicy(policy(5, 5))));
+                    .setRetryPolicy(policy(300, 600))));
+            clients.publish(message("a", "k"), message("b", "k"));
+            pulls.nack(pulls.now().get(0));
+            clients.publish(message("c", "k"), message("other", "l"));
+            assertThat(Pulls.body(pulls.one())).isEqualTo("other");
+            assertThat(pulls.now()).isEmpty();
+        }
+    }
+
+    @Test
+    default void anOrderingKeyResumesInSequenceAfterTheRetryDelay() throws Exception {
+        assumeWithout(Gap.NACKED_MESSAGE_NOT_FIRST);
+        try (Clients clients = new Clients(endpoint())) {
+            Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setEnableMessageOrdering(true)
+                    .setRetryPolicy(policy(2, 2))));
             clients.publish(message("a", "k"), message("b", "k"));
             ReceivedMessage first = pulls.now().get(0);
             long start = System.nanoTime();
             pulls.nack(first);
-            clients.publish(message("c", "k"), message("other", "l"));
-            assertThat(Pulls.body(pulls.one())).isEqualTo("other");
-            assertThat(pulls.now()).isEmpty();
-            List<ReceivedMessage> again = pulls.some(3);
-            assertThat(Pulls.bodies(again)).containsExactly("a", "b", "c");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(4900));
+            clients.publish(message("c", "k"));
+            assertThat(Pulls.bodies(pulls.some(3))).containsExactly("a", "b", "c");
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1900));
         }
     }
 
@@ -93,8 +104,8 @@ interface RetryContract extends Contract {
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription());
             clients.publish(message("a"));
-            assertThat(delaysAfterNacks(pulls, 5))
-                    .allSatisfy(delay -> assertThat(delay).isLessThan(Duration.ofSeconds(5)));
+            // The default retry policy would delay each redelivery by at least ten seconds.
+            assertThat(Collections.min(delaysAfterNacks(pulls, 5))).isLessThan(Duration.ofSeconds(5));
         }
     }
 
