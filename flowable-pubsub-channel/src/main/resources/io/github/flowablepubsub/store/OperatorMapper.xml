@@ -130,8 +130,8 @@
     <sql id="group">
         CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
             <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_,
-            max(ID_) NEWEST_
-        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
+            max(ID_) NEWEST_, count(ALARMED_AT_) ALARMED_
+        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_, ALARMED_AT_ from ${prefix}FLW_PUBSUB_INBOX
             where STATE_ = '${state}' <include refid="partialIndex"/> order by STATE_ limit #{limit}) in_${state}
         group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
     </sql>
@@ -144,8 +144,9 @@
 
     <select id="groupsOf" resultType="io.github.flowablepubsub.inbox.InboxGroups$Group" flushCache="true">
         <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, count(*) MESSAGES_,
-            <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_, max(ID_) NEWEST_
-        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_ from ${prefix}FLW_PUBSUB_INBOX
+            <include refid="pubsub.micros"><property name="column" value="min(RECEIVED_AT_)"/></include> OLDEST_, max(ID_) NEWEST_,
+            count(ALARMED_AT_) ALARMED_
+        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_, RECEIVED_AT_, ID_, ALARMED_AT_ from ${prefix}FLW_PUBSUB_INBOX
             where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId} and STATE_ = '${state}' and <include refid="pubsub.anyOrderKey"/>
             limit #{limit}) g
         group by CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, REASON_
