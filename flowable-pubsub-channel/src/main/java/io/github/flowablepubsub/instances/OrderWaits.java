@@ -61,7 +61,7 @@ final class OrderWaits {
     private static List<WaitingInstance> withKeys(InboxSession session, WaitQuery query) {
         List<WaitingInstance> waits = query.waiting(TimelineSearch.MAX_ENTRIES).instances();
         Set<String> events = waits.stream()
-                .filter(wait -> wait.correlationKey() == null && !wait.nullKey())
+                .filter(wait -> wait.correlationKey() == null && !wait.nullKey() && !wait.byLookup())
                 .map(WaitingInstance::event)
                 .collect(Collectors.toSet());
         Map<String, String> keysByHash = new HashMap<>();

@@ -124,6 +124,14 @@ class LookupPageTest extends ConsoleFixture {
         assertThat(show("/search?q=C-4", "is suspended")).contains("Activate").doesNotContain("do not expire");
     }
 
+    @Test
+    void theListAndTheOverviewSayThatTheChannelIsNotCounted() throws IOException {
+        assertThat(show("/waiting", "channel contracts are not counted")).contains("awaitedAt");
+        browser.wholePictures("lookup-not-counted");
+        assertThat(show("/", "channel contracts are not counted")).doesNotContain("overdue or suspended");
+        browser.wholePictures("lookup-overview-not-counted");
+    }
+
     private long publish(String event, String id, MessageState state) {
         String messageId = server.publish("contracts", "{\"type\": \"%s\", \"id\": \"%s\"}".formatted(event, id));
         InboxFilter filter = InboxFilter.UNFINISHED.withStates(List.of(state));

@@ -12,7 +12,7 @@ import { showProblems } from "./problems.js";
 import { refresh } from "./refresh.js";
 import { countUnsent, sendProblems, showOutbound } from "./sends.js";
 import { suspendedProblems } from "./suspended.js";
-import { overdueProblems } from "./waiting.js";
+import { overdueProblems, showNotCounted } from "./waiting.js";
 
 /** @typedef {Awaited<ReturnType<typeof loadState>>} State */
 
@@ -97,9 +97,11 @@ function showIncident({ messages, failures, jobs, sends, overdue, suspended, mod
     ...suspendedProblems(suspended),
     ...findingProblems(modelCheck),
   ];
+  const calm = overdue.notCounted.length > 0 ? "Nothing is parked, failing or suspended." : "Nothing is parked, failing, overdue or suspended.";
   return [
     el("h2", {}, "Problems"),
-    problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, "Nothing is parked, failing, overdue or suspended."),
+    problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, calm),
+    showNotCounted(overdue),
     showJobLimits(jobs),
     !failures.complete && el("p", { class: "quiet" }, "Only the oldest 5,000 failed messages are grouped by cause. The rows without a cause count all of them."),
     !messages.complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),

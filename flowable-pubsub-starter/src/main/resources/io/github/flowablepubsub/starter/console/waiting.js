@@ -2,7 +2,7 @@
 import { get, query } from "./api.js";
 import { AGE, address, pick, showFilter, showPages } from "./filter.js";
 import { keyText } from "./keys.js";
-import { count, el, fill, orderLink, table, time, timeAndAge } from "./page.js";
+import { code, count, el, fill, orderLink, table, time, timeAndAge } from "./page.js";
 
 const PATH = "/waiting";
 const PAGE = 50;
@@ -55,6 +55,16 @@ function deadline({ expectedBy, overdue, optional, nullKey }) {
 }
 
 /**
+ * Names the channels whose waiting instances are missing from the counts.
+ * @param {Waits} waits
+ */
+export function showNotCounted({ notCounted }) {
+  const channels = `${notCounted.length === 1 ? "channel" : "channels"} ${notCounted.join(", ")}`;
+  const advice = ["Only a look-up knows where they wait. Add ", code("awaitedAt"), " to the channel file to count them."];
+  return notCounted.length > 0 && el("p", { class: "not-counted" }, el("b", {}, `Instances that wait for ${channels} are not counted.`), " ", advice);
+}
+
+/**
  * The overview's problems: one for each activity and event with overdue waits.
  * @param {Waits} overdue
  * @returns {Problem[]}
@@ -90,6 +100,7 @@ export function waitingView(view, parameters) {
   const page = get(route + query({ ...criteria, after: parameters.after, limit: PAGE }));
   return fill(view, page, (/** @type {Waits} */ waits) => [
     el("h2", {}, status === "overdue" ? count(waits.instanceCount, "overdue instance") : `${count(waits.instanceCount, "waiting instance")}, ${count(waits.overdueCount)} overdue`),
+    showNotCounted(waits),
     showFilter(PATH, filter, choices(waits.groups), {}),
     waits.instances.length === 0
       ? el("p", {}, "No instance matches.")
