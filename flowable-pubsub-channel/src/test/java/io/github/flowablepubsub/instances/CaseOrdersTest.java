@@ -45,6 +45,31 @@ class CaseOrdersTest {
     }
 
     @Test
+    void aCaseAndALookupsTokenAreListedTogether() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            deployChannels(lab, "{}");
+            lab.server.createSubscription("signatures", "cases");
+            String options = ", \"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\"signed\": \"sign\"}";
+            lab.node.deployEvents(Map.of(
+                    "s.channel",
+                    Models.channel("signatures", "signatures", "{}", "{\"fixedValue\": \"signed\"}", options)));
+            lab.node.deployProcess(Models.chain("contract", "<receiveTask id=\"sign\"/>"));
+            lab.deployCase(CaseTest.waiting("delivery", "orderCompleted", "<humanTask id=\"afterwards\"/>"));
+            lab.startCase("delivery", "A-1");
+            lab.node.engine.getRuntimeService().startProcessInstanceByKey("contract", "Order A-1");
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+            await().until(() -> inbox.inboundChannels().size() == 2);
+
+            assertThat(List.of(
+                            inbox.waiting(10).instances(),
+                            inbox.search("Order A-1").waiting()))
+                    .allSatisfy(waits -> assertThat(waits)
+                            .extracting(wait -> wait.businessKey() + " " + wait.event())
+                            .containsExactlyInAnyOrder("Order A-1 orderCompleted", "Order A-1 signed"));
+        }
+    }
+
+    @Test
     void aFailedJobOfACaseIsListedAndRetried() {
         Queue<String> stock = new ConcurrentLinkedQueue<>();
         try (CaseLab lab = new CaseLab(Map.of("stock", stock))) {

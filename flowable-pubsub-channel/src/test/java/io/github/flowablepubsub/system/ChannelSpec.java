@@ -90,7 +90,7 @@ record ChannelSpec(
                                 strict ? "strict" : "correlationKey",
                                 deduplicationKey,
                                 afterCorrelation ? "" : inboxPolicy(),
-                                hasLookup() ? "" : broadcastPolicy());
+                                hasLookup() ? ", \"expectWithin\": \"P1D\"" : broadcastPolicy());
         String more =
                 """
                 , "messageIdOutputName": "messageId",
@@ -105,6 +105,7 @@ record ChannelSpec(
             more += ", \"correlation\": " + MessageModel.correlation(this);
         } else if (hasLookup()) {
             more += ", \"receiverDelegateExpression\": \"${" + LookupModel.BEAN + "}\"";
+            more += ", \"awaitedAt\": " + WaitsInvariant.awaitedAt();
         }
         if (hasSchema()) {
             more += ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"%s\", \"encoding\": \"json\"}"

@@ -46,6 +46,9 @@ final class HistoryRun implements AutoCloseable {
         List<DeliveryLedger.Entry> deliveries = deliveriesMatchingRows();
         outcomes.check(deliveries);
         new OrderInvariant(journal, cluster.application).check(deliveries);
+        if (channels.stream().anyMatch(ChannelSpec::hasLookup)) {
+            driver.observer.require(() -> WaitsInvariant.check(cluster));
+        }
         if (journal.violations().isEmpty()) {
             cluster.undeployChannels();
             idle.checkUndeployed();
