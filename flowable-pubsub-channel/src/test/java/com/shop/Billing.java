@@ -2,6 +2,7 @@ package com.shop;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.concurrent.CountDownLatch;
 
 /** An application's failing code. It lies outside the plugin's packages, as it does for users. */
 public final class Billing {
@@ -20,6 +21,15 @@ public final class Billing {
             return result.cast(new ObjectMapper().readValue("[" + SECRET, Object.class));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Can't book", e);
+        }
+    }
+
+    /** Hangs until the latch opens, or the thread is interrupted. */
+    public static void waitFor(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureKind;
+import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.CaughtFailureException;
@@ -30,8 +31,9 @@ final class FailureOutcomes {
      * Returns the outcome of a failed attempt.
      *
      * @param activity where the process failed; null if unknown
+     * @param lookup the expression of the channel's look-up, if that failed
      */
-    static Undelivered of(Throwable failure, FailureKind kind, Phase phase, @Nullable String activity) {
+    static Undelivered of(Throwable failure, FailureKind kind, Phase phase, @Nullable String activity, @Nullable String lookup) {
         if (failure instanceof SchemaUnavailableException) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         } else if (failure instanceof LookupMistakeException) {
@@ -59,7 +61,8 @@ final class FailureOutcomes {
                     Reason.UNREADABLE,
                     traced("The search for receivers failed, and would fail again: ", failure, activity));
         }
-        String text = traced(hook.map(name -> "The " + name + " failed: ").orElse(""), failure, activity);
+        Optional<String> blamed = lookup == null ? hook.map(name -> "The " + name) : Optional.of(FailureText.lookup(lookup));
+        String text = traced(blamed.map(name -> name + " failed: ").orElse(""), failure, activity);
         return kind == FailureKind.PERMANENT
                 ? Outcome.failedPermanently(text)
                 : Outcome.undelivered(Reason.PROCESS_FAILED, text);

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.inbox;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ public record FailureText(@Nullable String activity, String exception, String me
 
     // Stored format: the texts below are read back from LAST_ERROR_. Never reword.
     private static final String CAUSED_BY = ", caused by ";
+    private static final String LOOKUP = "The look-up ";
     private static final String CLASS = "[\\w$]++(?:\\.[\\w$]++)++";
     private static final String SQL_STATE = "(?: \\[\\w*+\\])?";
 
@@ -29,6 +31,16 @@ public record FailureText(@Nullable String activity, String exception, String me
      */
     private static final Pattern CHAIN = Pattern.compile("(?<=^|: )((?:" + CLASS + SQL_STATE + CAUSED_BY + ")*+)("
             + CLASS + ")" + SQL_STATE + "(?: at activity (\\S++))?$");
+
+    /** Returns the words that start the summary of a look-up's failure. */
+    public static String lookup(String expression) {
+        return LOOKUP + Texts.printable(expression);
+    }
+
+    /** Returns whether the error of a failed delivery is that of the channel's look-up, and not of its action. */
+    public static boolean blamesLookup(ErrorText error) {
+        return error.summary().startsWith(LOOKUP) || error.summary().contains(": " + LOOKUP);
+    }
 
     /** Parses a stored error. Returns null if it names no exception. */
     public static @Nullable FailureText parse(ErrorText error) {

@@ -182,6 +182,22 @@ class StackTraceTest {
     }
 
     @Test
+    void parkingAndDiscardingByHandKeepTheFrames() {
+        publish("{'retry': {'initialDelay': 'PT1H', 'maxDelay': 'PT1H'}}", "", channel);
+        logged("next attempt");
+        long row = lab.inbox.rows("CHANNEL_KEY_ = '" + channel + "'").get(0).id();
+
+        inbox.park(inbox.get(row).orElseThrow().seen(), "erika", "later");
+        inbox.discard(inbox.get(row).orElseThrow().seen(), "erika", "gone");
+
+        assertThat(inbox.get(row).orElseThrow().error())
+                .startsWith("Discarded: gone. Before: ")
+                .containsPattern(Billing.FRAME)
+                .contains("Parked by hand: later")
+                .endsWith("at activity bill");
+    }
+
+    @Test
     void theLogNamesTheOptionOfAnUnknownClaimCheck() {
         parked("'claimCheckDelegateExpression': '${file}'");
 

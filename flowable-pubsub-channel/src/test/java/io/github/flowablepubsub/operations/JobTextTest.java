@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JobTextTest {
 
@@ -63,6 +65,28 @@ class JobTextTest {
                 false,
                 NOON);
         return new JobText(message, content, showPayload, "https://a/console");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyTheReportShowsTheFrames_toEveryReader(boolean showPayload) {
+        String frame = "at com.shop." + "billing.".repeat(12) + "Billing.book(Billing.java:42)";
+        String error = new ErrorText("a.Failure", "secret", "\n\t" + frame).stored();
+
+        JobText text = text("PROCESS_FAILED", error, "{}", null, showPayload);
+
+        assertThat(text.record()).contains("\n    " + frame + "\n");
+        assertThat(text.record().contains("secret")).isEqualTo(showPayload);
+        assertThat(text.message()).contains("a.Failure").doesNotContain("Billing");
+    }
+
+    @Test
+    void theReportOfAFailedLookupAdvisesFixingTheLookup() {
+        String error = "Given up: The look-up ${orders} failed: " + QUOTING;
+
+        assertThat(text("PROCESS_FAILED", error, "{}", null, false).record())
+                .contains("Fix the look-up")
+                .doesNotContain("Fix the process");
     }
 
     @ParameterizedTest

@@ -64,8 +64,9 @@ class FailedStepTest extends ConsoleFixture {
     @BeforeAll
     void setUp() {
         JavaDelegate book = execution -> bookings.add(execution.getVariable("id", String.class));
+        JavaDelegate broken = execution -> bookings.add(execution.getVariable("customer").toString());
         start(
-                withoutStory(Map.of("book", book)),
+                withoutStory(Map.of("book", book, "broken", broken)),
                 "--flowable.eventregistry.deploy-resources=false",
                 "--flowable.check-process-definitions=false",
                 "--flowable.process.async.executor.default-async-job-acquire-wait-time=PT0.2S",
@@ -96,6 +97,22 @@ class FailedStepTest extends ConsoleFixture {
         show("/" + row, "Timeline");
         assertThat(badges()).isEqualTo(List.of("book: 1 failed", "wait: 1 waiting"));
         browser.wholePictures("failed-step-message");
+    }
+
+    @Test
+    void onlyTheLastErrorShowsTheLineOfTheFailedStep() throws IOException {
+        begin(MODEL.replace("${typo}", "${broken}"), "I-9");
+        long row = pay("bank", "I-9", MessageState.OPEN);
+
+        assertThat(show("/" + row, "Timeline"))
+                .containsPattern("(?s)Last error.*NullPointerException.*at \\S+\\(FailedStepTest\\.java:\\d+\\)");
+        browser.wholePictures("stack-trace");
+        String request = "fetch(location.origin + '/actuator/pubsubinbox/" + row + "')";
+        assertThat(browser.run("return " + request + ".then((found) => found.json()).then(({ error }) => error)"))
+                .asString()
+                .contains("NullPointerException")
+                .doesNotContain("FailedStepTest.java");
+        assertThat(show("/messages?state=OPEN", "I-9")).doesNotContain("FailedStepTest.java");
     }
 
     @Test

@@ -64,7 +64,8 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
             @Nullable String correlationKey,
             @Nullable String activity,
             long seconds,
-            String thread) {
+            String thread,
+            @Nullable String lookup) {
         static Stuck of(StuckDelivery stuck) {
             var message = stuck.message();
             return new Stuck(
@@ -73,7 +74,8 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
                     message.correlationKey(),
                     stuck.activity(),
                     stuck.running().toSeconds(),
-                    stuck.thread());
+                    stuck.thread(),
+ stuck.lookup());
         }
     }
 

@@ -11,19 +11,19 @@ const BACKLOG_AFTER_MILLIS = 60_000;
 const UNFOLDED = 10;
 
 /**
- * One problem for each channel and activity at which deliveries of this node are stuck.
+ * One problem for each channel and activity or look-up at which deliveries of this node are stuck.
  * @param {Channels} node
  * @returns {Problem[]}
  */
 export function stuckProblems({ stuckDeliveries }) {
-  return [...Map.groupBy(stuckDeliveries, ({ channel, activity }) => JSON.stringify([channel, activity])).values()].map((same) => {
-    const [{ channel, activity }] = same;
+  return [...Map.groupBy(stuckDeliveries, ({ channel, activity, lookup }) => JSON.stringify([channel, activity, lookup])).values()].map((same) => {
+    const [{ channel, activity, lookup }] = same;
     return {
       severity: "FAILING",
       count: same.length,
       name: `Stuck deliveries of channel ${channel}`,
       what: "Stuck delivery",
-      cause: "A step has not returned. Check what it calls: this node's log has the stack trace.",
+      cause: `${lookup ? `The look-up ${lookup}` : "A step"} has not returned. Check what it calls: this node's log has the stack trace.`,
       where: activity ? [code(activity), channel] : [channel],
       since: new Date(Date.now() - 1000 * Math.max(...same.map(({ seconds }) => seconds))).toISOString(),
       details: async () => el("ul", {}, same.map(showStuck)),
