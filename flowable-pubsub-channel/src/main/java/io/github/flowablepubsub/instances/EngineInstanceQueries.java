@@ -84,7 +84,7 @@ public final class EngineInstanceQueries implements InstanceQueries {
     private Map<String, String> keys(InboxSession session, List<String> instances) {
         return instances.isEmpty()
                 ? Map.of()
-                : new CorrelationLookup(session.instances(), channels).keysByInstance(instances);
+                : new InstanceKeys(session.instances(), channels).keysByInstance(instances);
     }
 
     @Override

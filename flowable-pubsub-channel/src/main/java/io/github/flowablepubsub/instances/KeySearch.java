@@ -28,10 +28,10 @@ final class KeySearch {
     private static final Pattern WORD = Pattern.compile("\\p{L}+\\P{L}*|\\P{L}+");
 
     private final InstanceMapper mapper;
-    private final CorrelationLookup correlations;
+    private final InstanceKeys correlations;
     private final String text;
 
-    KeySearch(InstanceMapper mapper, CorrelationLookup correlations, String text) {
+    KeySearch(InstanceMapper mapper, InstanceKeys correlations, String text) {
         this.mapper = mapper;
         this.correlations = correlations;
         this.text = text;

@@ -69,7 +69,7 @@ final class OrderWaits {
             if (events.contains(expected.event())) {
                 Set<String> parameters = expected.point().parameters().keySet();
                 for (String key : session.progress().unfinishedKeys(Keys.indexed(expected.event()), MAX_COMPARED)) {
-                    CorrelationLookup.hashes(Keys.original(key), parameters).forEach(hash -> keysByHash.put(hash, key));
+                    InstanceKeys.hashes(Keys.original(key), parameters).forEach(hash -> keysByHash.put(hash, key));
                 }
             }
         }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimelineBuilder {
     private final InboxSession session;
-    private final CorrelationLookup correlations;
+    private final InstanceKeys correlations;
     private final Definitions definitions;
     private final Map<String, InstanceRow> instances;
     private final Map<String, String> callers;
@@ -61,7 +61,7 @@ final class TimelineBuilder {
     TimelineBuilder(
             InboxSession session,
             Definitions definitions,
-            CorrelationLookup correlations,
+            InstanceKeys correlations,
             Map<String, InstanceRow> instances,
             Map<String, String> callers) {
         this.session = session;
