@@ -108,6 +108,7 @@ final class NamesProbe {
                 probe.callRoutesWithFilters();
                 probe.callAuditRoutes();
                 probe.callTokenRoutes();
+                probe.callKeepRoute();
                 probe.addMetrics();
                 probe.names.forEach(System.out::println);
             }
@@ -308,6 +309,19 @@ final class NamesProbe {
         http.post(
                 message("tokens", "STATE_ = 'PARKED'") + "/deliver-and-remove",
                 Map.of("receiver", waits.get(1).getExecutionId(), "state", "PARKED"));
+    }
+
+    private void callKeepRoute() throws Exception {
+        String kept = message("kept", "ALARMED_AT_ is not null");
+        String copy = message("copy", "ALARMED_AT_ is not null");
+        JsonNode seen = http.get(copy);
+        String others = String.join(
+                "/",
+                row(copy),
+                seen.path("state").asText(),
+                seen.path("attempts").asText(),
+                seen.path("nextAttempt").asText());
+        http.post(kept + "/keep", Map.of("others", others, "park", "true", "state", "WAITING"));
     }
 
     /** Posts a bulk request twice, the second time as part of the same bulk operation. Returns the operation's id. */
