@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.lab.Lab;
@@ -11,6 +12,7 @@ import io.github.flowablepubsub.lab.Models;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import org.flowable.engine.RepositoryService;
@@ -83,6 +85,29 @@ class RelayHealthTest {
                             () -> assertThat(gauge(app, "deliveries.stuck")).isEqualTo(6));
             assertThat(health(app).details().toString()).contains("stuck deliveries: 6", "activity bill");
             service.countDown();
+        }
+    }
+
+    @Test
+    void healthNamesAHangingLookup() {
+        CountDownLatch service = new CountDownLatch(1);
+        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=5s")) {
+            app.getBeanFactory().registerSingleton("orders", (ReceiverLookup) message -> {
+                Uninterruptibles.awaitUninterruptibly(service);
+                return Optional.empty();
+            });
+            testApp.server.createSubscription("found-sub", testApp.server.createTopic("found"));
+            String lookup = ", \"receiverDelegateExpression\": \"${orders}\"";
+            app.getBean(EventRepositoryService.class)
+                    .createDeployment()
+                    .addString("found.channel", Models.channel("found", "found-sub", "{}", Lab.FIXED, lookup))
+                    .deploy();
+            testApp.server.publish("found", "{\"auftragId\": \"1\"}");
+
+            String details = await().until(() -> health(app).details().toString(), text -> text.contains("stuck del"));
+            service.countDown();
+
+            assertThat(details).contains("in the look-up ${orders}").doesNotContain("at activity");
         }
     }
 
