@@ -21,6 +21,8 @@ class AdminUiTest {
     /** The order that the sample leaves with a double token. */
     private static final String ORDER = "A-1007";
 
+    private static final String FAILED_LINE = "at \\S+\\.execute\\(RechnungStellen\\.java:\\d+\\)";
+
     private static final int PARKED = 50;
 
     private static final String PASSWORD = "only-for-this-test";
@@ -36,6 +38,7 @@ class AdminUiTest {
                         "-jar",
                         sampleJar().toString(),
                         "--spring.profiles.active=admin-ui",
+                        "--flowable.pubsub.policy.retry.give-up-after=0s",
                         "--server.port=" + port);
                 App adminUi = App.java(
                         "admin-ui",
@@ -48,7 +51,10 @@ class AdminUiTest {
                 Browser browser = Browser.start()) {
             String page = "http://127.0.0.1:" + adminUi.await("started on port\\(s\\): (\\d+)") + "/flowable-ui/admin/";
             String api = sample.await("REST +(http://127.0.0.1:\\d+/process-api)");
-            repair(browser, page, new ProcessApi(api, "admin", PASSWORD));
+            ProcessApi processes = new ProcessApi(api, "admin", PASSWORD);
+            repair(browser, page, processes);
+            findFailedLine(browser, page, processes);
+            sample.await("(?s)parked as PROCESS_FAILED.*(" + FAILED_LINE + ")");
         }
     }
 
@@ -100,6 +106,13 @@ class AdminUiTest {
         // The order whose message is overdue has no dead-letter job, so operators find it by its event subscription.
         browser.run("location.hash = '#/event-subscriptions'");
         browser.textWith("^(?!.*UNREADABLE).*auftragAbgeschlossen");
+    }
+
+    private static void findFailedLine(Browser browser, String page, ProcessApi api)
+            throws IOException, InterruptedException {
+        browser.open(page + "#/job/" + api.failStep("A-4800") + "?jobType=deadletterJob");
+        browser.textWith("NullPointerException.*" + FAILED_LINE + ".*What to do");
+        browser.picture("admin-ui-failed-step", 1000);
     }
 
     /**

@@ -41,6 +41,23 @@ final class ProcessApi {
               </process>
             </definitions>""";
 
+    /** Issues the invoice synchronously, and without the number of line items that the step needs. */
+    private static final String FAILING_STEP = HAND_OVER
+            .replace("hand-over", "failing-step")
+            .replace(
+                    "</process>",
+                    """
+                    <sequenceFlow sourceRef="send" targetRef="wait"/>
+                    <receiveTask id="wait">
+                      <extensionElements>
+                        <flowable:eventType>auftragAbgeschlossen</flowable:eventType>
+                        <flowable:eventCorrelationParameter name="auftragId" value="${execution.processInstanceBusinessKey}"/>
+                      </extensionElements>
+                    </receiveTask>
+                    <sequenceFlow sourceRef="wait" targetRef="invoice"/>
+                    <serviceTask id="invoice" flowable:delegateExpression="${rechnungStellen}"/>
+                    </process>""");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private final String url;
@@ -57,18 +74,42 @@ final class ProcessApi {
      * message, so each message is parked and gets a dead-letter job.
      */
     void fillDeadLetterJobs(int total) throws IOException, InterruptedException {
+        deploy(HAND_OVER);
+        for (int order = deadLetterJobs(); order < total; order++) {
+            start("hand-over", "A-" + (4700 + order));
+        }
+        await().atMost(PATIENCE).until(() -> deadLetterJobs() == total);
+    }
+
+    /** Starts an order whose step throws when its completion message arrives. Returns the parked message's job. */
+    String failStep(String order) throws IOException, InterruptedException {
+        deploy(FAILING_STEP);
+        start("failing-step", order);
+        return await().atMost(PATIENCE).until(() -> deadLetterJobOf(order), job -> !job.isEmpty());
+    }
+
+    private String deadLetterJobOf(String order) throws IOException, InterruptedException {
+        for (JsonNode job : data("/management/deadletter-jobs?size=100")) {
+            if (job.path("exceptionMessage").asText().startsWith(order + " ")) {
+                return job.get("id").asText();
+            }
+        }
+        return "";
+    }
+
+    private void deploy(String model) throws IOException, InterruptedException {
         send(request("/repository/deployments")
                 .header("Content-Type", "multipart/form-data; boundary=part")
                 .POST(BodyPublishers.ofString(
-                        "--part\r\nContent-Disposition: form-data; name=\"file\"; filename=\"hand-over.bpmn\"\r\n\r\n"
-                                + HAND_OVER + "\r\n--part--\r\n")));
-        for (int order = deadLetterJobs(); order < total; order++) {
-            send(request("/runtime/process-instances")
-                    .header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofString("{\"processDefinitionKey\": \"hand-over\", \"businessKey\": \"A-%d\"}"
-                            .formatted(4700 + order))));
-        }
-        await().atMost(PATIENCE).until(() -> deadLetterJobs() == total);
+                        "--part\r\nContent-Disposition: form-data; name=\"file\"; filename=\"test.bpmn\"\r\n\r\n"
+                                + model + "\r\n--part--\r\n")));
+    }
+
+    private void start(String process, String order) throws IOException, InterruptedException {
+        send(request("/runtime/process-instances")
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(
+                        "{\"processDefinitionKey\": \"%s\", \"businessKey\": \"%s\"}".formatted(process, order))));
     }
 
     int deadLetterJobs() throws IOException, InterruptedException {
