@@ -50,7 +50,6 @@ final class Episodes {
         if (channel.deduplicates() && !channel.afterCorrelation()) {
             possible.addAll(
                     List.of(this::conflict, this::conflict, this::editIntoCorrection, this::editIntoCorrection));
-            possible.addAll(Collections.nCopies(3, this::keepOneCopy));
         } else if (channel.deduplicates() && channel.deadLetterTopic()) {
             possible.add(this::conflict);
         }
@@ -281,7 +280,7 @@ final class Episodes {
     }
 
     /** An operator keeps one of two early copies, sometimes just as their receiver appears. */
-    private void keepOneCopy() {
+    List<Step> keepOneCopy() {
         Message first = script.message(dice.newKey(), "paid", Fault.NONE);
         Message second = script.message(first.content().labelled(dice.newMessageName()));
         for (Message copy : List.of(first, second)) {
@@ -301,6 +300,7 @@ final class Episodes {
         if (!racing) {
             script.startReceiversOf(List.of(first));
         }
+        return script.steps();
     }
 
     /** An operator corrects a message, unaware that the publisher has already sent the same correction. */

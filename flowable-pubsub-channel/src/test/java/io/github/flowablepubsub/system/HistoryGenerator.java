@@ -42,6 +42,9 @@ final class HistoryGenerator {
             if (!channel.afterCorrelation() && dice.percent(50)) {
                 scripts.add(WaitRepairs.script(new Script(channel, dice)));
             }
+            if (channel.deduplicates() && !channel.afterCorrelation() && dice.percent(70)) {
+                scripts.add(new Episodes(new Script(channel, dice)).keepOneCopy());
+            }
             if (channel.hasLookup()) {
                 scripts.add(new Episodes(new Script(channel, dice)).lookupRaces());
             }
