@@ -50,18 +50,25 @@ final class ConsoleBench {
         int instances = Settings.number("instances", 200_000);
         int rows = Settings.number("rows", 2_000_000);
         Db db = server.create();
-        try (Node node = start(db)) {
+        Report views;
+        try (Node node = start(db, "")) {
             ConsoleData.fill(db, instances, rows);
             String title = instances + " waiting instances, " + rows + " finished rows";
-            return new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews();
+            views = new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews();
         }
+        return views.and(AwaitedAtBench.run(server, instances));
     }
 
-    static Node start(Db db) {
+    /** Starts a node whose channel has these further options, each of which begins with a comma. */
+    static Node start(Db db, String options) {
         PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings("127.0.0.1:1")
                 .setSubscriberEnabled(false)
                 .setChannelDefaults(Map.of("policy.expectWithin", "P30D")));
-        Node node = Node.start(db.pool(10), plugin).deploy(Models.CHANNEL);
+        Node node = Node.start(db.pool(10), plugin).deploy();
+        node.events()
+                .createDeployment()
+                .addChannelDefinition("c.channel", Models.channel(Models.CHANNEL, Models.CHANNEL + "-sub", options))
+                .deploy();
         plugin.runtime().start(); // loads the channel definitions
         plugin.runtime().stop();
         return node;

@@ -56,6 +56,16 @@ final class ConsoleData {
             """
                     .formatted(INSTANCE, TOKEN);
 
+    /** Inserts what the engine records on the way to a wait: the start event, a sequence flow, and the open wait. */
+    private static final String ACTIVITY_INSTANCES =
+            """
+            insert into ACT_RU_ACTINST (ID_, PROC_DEF_ID_, PROC_INST_ID_, EXECUTION_ID_, ACT_ID_, ACT_TYPE_, START_TIME_, END_TIME_)
+            select gen_random_uuid(), d.ID_, %s, %s, case kind when 'wait' then %s else kind end, kind,
+              now() - random() * interval '60 days', case when kind != 'wait' then now() end
+            from ACT_RE_PROCDEF d, unnest(array['start', 'flow', 'wait']) kind,
+            """
+                    .formatted(INSTANCE, TOKEN, ACTIVITY);
+
     private static final String HISTORIC_VARIABLES =
             """
             insert into ACT_HI_VARINST (ID_, VAR_TYPE_, NAME_, EXECUTION_ID_, PROC_INST_ID_, TEXT_)
@@ -133,6 +143,18 @@ final class ConsoleData {
                 AUDIT + db.series(1, Math.max(1000, instances / 2)),
                 STACK_TRACES + db.series(1, instances / 20),
                 FAILED_JOBS + db.series(1, instances / 20),
+                "vacuum analyze");
+    }
+
+    /** Adds only the waiting instances, with or without event subscriptions. */
+    static void fillWaits(Db db, int instances, boolean subscribed) throws SQLException {
+        String series = db.series(1, instances);
+        db.sql(
+                "set session_replication_role = replica",
+                EXECUTIONS + series,
+                ACTIVITY_INSTANCES + series + " order by g",
+                SUBSCRIPTIONS + series + " where " + subscribed,
+                VARIABLES + series,
                 "vacuum analyze");
     }
 
