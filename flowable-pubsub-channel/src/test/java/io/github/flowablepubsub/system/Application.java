@@ -128,6 +128,7 @@ final class Application implements JavaDelegate, StoreHook {
             DeliveryLedger.write(entry);
             Armed armed = faults.get(entry.label());
             if (armed != null && delaysThenFails(armed)) {
+                DeliveryLedger.write(entry); // shows as a second delivery if an action that catches lets it commit
                 throw failure("The step", entry.messageId(), armed);
             }
             lastReturn.put(entry.messageId(), Instant.now());

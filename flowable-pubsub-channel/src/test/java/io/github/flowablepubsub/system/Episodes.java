@@ -69,6 +69,7 @@ final class Episodes {
     /** Returns the scenarios that each channel with a look-up plays, because few histories have such channels. */
     List<Step> lookupRaces() {
         messagesForABusyInstance();
+        script.publish(script.burst(6, "ordered", Fault.FAILS_ONCE)); // about half of their actions catch
         if (!channel.afterCorrelation()) {
             newerMessagesBeforeNextOffer();
         }
