@@ -64,7 +64,7 @@ class JobTextTest {
                 error,
                 false,
                 NOON);
-        return new JobText(message, content, showPayload, "https://a/console");
+        return new JobText(message, content, false, showPayload, "https://a/console");
     }
 
     @ParameterizedTest
