@@ -45,6 +45,17 @@ public record ContestedKey(List<Long> rows, boolean holderGone, boolean complete
         return of(session, own.substring(0, own.length() - suffix.length()), message, predecessors);
     }
 
+    /** Looks up the other messages with a stored message's deduplication key, also if that message is the holder. */
+    public static ContestedKey around(InboxSession session, InboxMessage message, List<ChannelId> otherChannels) {
+        ContestedKey asConflict = of(session, message, otherChannels);
+        String own = session.actions().dedupKeys(message.id()).current();
+        if (own == null || !asConflict.rows.isEmpty() || asConflict.holderGone || !asConflict.complete) {
+            return asConflict;
+        }
+        ContestedKey asHolder = of(session, own, message, otherChannels);
+        return new ContestedKey(asHolder.rows, /* holderGone= */ false, asHolder.complete);
+    }
+
     /** Looks up the messages that have the given deduplication key, except {@code message} itself. */
     public static ContestedKey of(
             InboxSession session, String contested, InboxMessage message, List<ChannelId> predecessors) {

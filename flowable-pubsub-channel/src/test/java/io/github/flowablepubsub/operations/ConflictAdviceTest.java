@@ -564,18 +564,39 @@ class ConflictAdviceTest {
     }
 
     @Test
+    void anEnteredInstalmentIsNotTakenForTheLastCopy() {
+        enter(PAYMENTS, start("billing", order), "DONE");
+        reference += "-second";
+        leave(publish(PAYMENTS, "mistyped-" + order, "second", "WAITING"), MessageState.DISCARDED);
+        long twin = publish(PAYMENTS, order, "second", "PARKED");
+        long wrong = publish(PAYMENTS, order, "wrong", "PARKED");
+        leave(twin, MessageState.DISCARDED);
+
+        assertThat(edit(wrong, body(order, "second"))).isInstanceOf(RepairResult.Refused.class);
+        edit(wrong, body(order, "second") + " ");
+
+        awaitDelivery(wrong);
+        assertBooked(PAYMENTS, "entered", "second");
+    }
+
+    @Test
+    void anExpiredBroadcastsJobWarnsOfAnEnteredCopy() {
+        ChannelId channel = new ChannelId("expiring", "");
+        deployChannel(channel, true, ", \"cardinality\": \"all\", \"buffer\": {\"timeToLive\": \"PT0S\"}");
+
+        assertThat(jobReport(publish(channel, order, "late", "PARKED")))
+                .contains("it may be a copy: check its page in the console", "even those that have had a copy");
+    }
+
+    @Test
     void theDeadLetterJobPointsToKeepAndStatesNothingStale() {
         long first = publish(PAYMENTS, order, "first", "WAITING");
         long copy = publish(PAYMENTS, order, "second", "PARKED");
 
-        Jobs jobs = new Jobs(lab);
-        String report = jobs.management()
-                .getDeadLetterJobExceptionStacktrace(jobs.deadLetter(copy).getId())
-                .replaceAll("\\s+", " ");
-
-        assertThat(jobs.deadLetter(copy).getExceptionMessage()).startsWith(order + " DUPLICATE_CONFLICT");
-        assertThat(report)
+        assertThat(new Jobs(lab).deadLetter(copy).getExceptionMessage()).startsWith(order + " DUPLICATE_CONFLICT");
+        assertThat(jobReport(copy))
                 .contains("(row " + first + ")", "\"Keep this one\" in the console", "PubSubInboxService.keep")
+                .containsSubsequence("the other was delivered", "delete this job", "Otherwise move this job")
                 .doesNotContain("which can still be delivered");
     }
 
@@ -810,6 +831,13 @@ class ConflictAdviceTest {
         if (inbox.pauses().isEmpty()) {
             awaitDelivery(row);
         }
+    }
+
+    private String jobReport(long row) {
+        Jobs jobs = new Jobs(lab);
+        return jobs.management()
+                .getDeadLetterJobExceptionStacktrace(jobs.awaitDeadLetter(row).getId())
+                .replaceAll("\\s+", " ");
     }
 
     private Diagnosis diagnosis(long row) {

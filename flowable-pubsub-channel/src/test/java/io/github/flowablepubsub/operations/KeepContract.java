@@ -88,6 +88,35 @@ public interface KeepContract {
     }
 
     @Test
+    default void keepNoticesADeliveredCopyWithoutAParkedConflict() {
+        Payments payments = new Payments(lab(), "keep-unparked");
+        String order = payments.startOrder("A");
+        long holder = payments.publish("B", "first", "WAITING");
+        payments.renameChannel();
+        long delivered = payments.publish("A", "second", "PARKED");
+        long waiting = payments.publish("C", "third", "PARKED");
+        payments.inbox.retry(payments.seen(delivered), "erika");
+        payments.inbox.retry(payments.seen(waiting), "erika");
+        payments.awaitDelivery(delivered);
+
+        assertThat(payments.keep(holder, waiting)).isEqualTo(new Done(holder, MessageState.PARKED));
+        assertThat(payments.bookings(order)).isOne();
+    }
+
+    @Test
+    default void keepRefusesACopyOfAnotherTenantOrChannel() {
+        Payments payments = new Payments(lab(), "keep-own", List.of("north", "south"));
+        long kept = payments.publish("north", "A", "first", "WAITING");
+        long ofTenant = payments.publish("south", "A", "first", "WAITING");
+        long ofChannel = new Payments(lab(), "keep-foreign").publish("A", "first", "WAITING");
+
+        for (long row : List.of(ofTenant, ofChannel)) {
+            assertThat(payments.keep(kept, row)).asString().contains("Refused", "Row " + row + " belongs to another");
+        }
+        assertThat(payments.audit()).isEmpty();
+    }
+
+    @Test
     default void keepRefusesToDiscardTheLastDeliverableCopy() {
         Payments payments = new Payments(lab(), "keep-refused");
         long first = payments.publish("A", "first", "WAITING");
