@@ -146,7 +146,8 @@ public final class DeliveryReporter {
         boolean repeated = row.consecutiveFailures() > 0 && row.reason() == change.reason();
         return repeated
                 ? ""
-                : ErrorText.parse(String.valueOf(change.reason()), change.error()).frames();
+                : ErrorText.parse(String.valueOf(change.reason()), change.error())
+                        .frames();
     }
 
     private void log(InboxRow row, RowChange change, boolean deadLetterJob) {

@@ -115,7 +115,10 @@ final class DatabaseWaits {
             if (messageLogLimit.allows(channel)) {
                 ErrorText text = ErrorText.parse(Reason.INFRASTRUCTURE_FAILED.name(), error);
                 log.warn(
-                        "A message of channel {} failed, and is held and retried: {}{}", channel, Texts.printable(text.summary()), text.frames());
+                        "A message of channel {} failed, and is held and retried: {}{}",
+                        channel,
+                        Texts.printable(text.summary()),
+                        text.frames());
             }
             sleep(BACKOFF.delayAfter(elapsed()), () -> over.getAsBoolean() || cancelled.getAsBoolean());
             return true;

@@ -82,7 +82,7 @@ final class HookRefusals {
                     holds
                             ? "retried, and nacked after " + DurationText.of(timeout)
                             : "nacked, and Pub/Sub redelivers it",
- StackFrames.of(failure));
+                    StackFrames.of(failure));
         }
     }
 

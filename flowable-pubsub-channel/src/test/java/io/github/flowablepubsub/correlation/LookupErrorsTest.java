@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.shop.Billing;
 import io.github.flowablepubsub.channel.Delivery;
 import io.github.flowablepubsub.channel.ReceiverLookup;
+import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
-import io.github.flowablepubsub.engine.PubSubSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,10 +35,11 @@ class LookupErrorsTest {
             "orders", (ReceiverLookup) message -> Optional.of(Billing.book(Delivery.class)),
             "forgetful", (ReceiverLookup) message -> null,
             "acting", (ReceiverLookup) message -> Optional.of(Delivery.of(() -> Billing.book(Object.class))),
-            "hanging", (ReceiverLookup) message -> {
-                Billing.waitFor(released);
-                return Optional.empty();
-            },
+            "hanging",
+                    (ReceiverLookup) message -> {
+                        Billing.waitFor(released);
+                        return Optional.empty();
+                    },
             "text", "no look-up");
 
     private Lab lab;
@@ -64,7 +65,8 @@ class LookupErrorsTest {
         publish("${orders}", "{'retry': {'initialDelay': 'PT1H', 'maxDelay': 'PT1H'}}", settings -> settings);
 
         assertThat(logged("WARN Message not delivered")).contains("The look-up ${orders} failed");
-        assertBlamesTheLookup(lab.inbox.rows("REASON_ = 'PROCESS_FAILED'").get(0).id());
+        assertBlamesTheLookup(
+                lab.inbox.rows("REASON_ = 'PROCESS_FAILED'").get(0).id());
     }
 
     @Test
@@ -118,11 +120,18 @@ class LookupErrorsTest {
     }
 
     private InboxMessage parked(String id) {
-        return lab.node.pubsub.inbox().get(lab.inbox.messageInState(id, "PARKED").id()).orElseThrow();
+        return lab.node
+                .pubsub
+                .inbox()
+                .get(lab.inbox.messageInState(id, "PARKED").id())
+                .orElseThrow();
     }
 
     private String logged(String start) {
         Lab.eventually(start, () -> log.all().stream().anyMatch(line -> line.startsWith(start)));
-        return log.all().stream().filter(line -> line.startsWith(start)).findFirst().orElseThrow();
+        return log.all().stream()
+                .filter(line -> line.startsWith(start))
+                .findFirst()
+                .orElseThrow();
     }
 }

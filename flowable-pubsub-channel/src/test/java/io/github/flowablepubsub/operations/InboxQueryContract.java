@@ -92,7 +92,8 @@ public interface InboxQueryContract {
         stored(channel, "n", "LAST_ERROR_ = null");
         InboxFilter all = InboxFilter.UNFINISHED.withChannel(channel.key());
 
-        assertThat(List.of("billing", "stack trace", "7 more")).allMatch(text -> find(all.withErrorText(text)).isEmpty());
+        assertThat(List.of("billing", "stack trace", "7 more"))
+                .allMatch(text -> find(all.withErrorText(text)).isEmpty());
         assertThat(List.of("up: a.failure", "PAY ‖ refused", "at the bank"))
                 .allMatch(text -> find(all.withErrorText(text)).equals(List.of(failed)));
     }

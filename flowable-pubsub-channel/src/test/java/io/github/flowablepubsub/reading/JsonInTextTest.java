@@ -65,7 +65,8 @@ class JsonInTextTest {
     private static Object unwrap(Object body) {
         try {
             String text = body instanceof byte[] bytes ? new String(bytes, UTF_8) : body.toString();
-            String message = new ObjectMapper().readTree(text).at("/data/message").asText();
+            String message =
+                    new ObjectMapper().readTree(text).at("/data/message").asText();
             return FlowableJson.parse("{\"data\": {\"message\": " + message + "}}");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

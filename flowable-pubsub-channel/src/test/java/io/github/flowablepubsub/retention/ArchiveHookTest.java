@@ -77,7 +77,9 @@ class ArchiveHookTest {
         try (LogLines log = new LogLines()) {
             retention.step(channel, Duration.ZERO, HOUR);
 
-            assertThat(String.join("\n", log.all())).containsPattern(Billing.FRAME).doesNotContain(Billing.SECRET);
+            assertThat(String.join("\n", log.all()))
+                    .containsPattern(Billing.FRAME)
+                    .doesNotContain(Billing.SECRET);
         }
     }
 

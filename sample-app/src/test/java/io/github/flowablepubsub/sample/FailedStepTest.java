@@ -64,7 +64,8 @@ class FailedStepTest extends ConsoleFixture {
     @BeforeAll
     void setUp() {
         JavaDelegate book = execution -> bookings.add(execution.getVariable("id", String.class));
-        JavaDelegate broken = execution -> bookings.add(execution.getVariable("customer").toString());
+        JavaDelegate broken =
+                execution -> bookings.add(execution.getVariable("customer").toString());
         start(
                 withoutStory(Map.of("book", book, "broken", broken)),
                 "--flowable.eventregistry.deploy-resources=false",

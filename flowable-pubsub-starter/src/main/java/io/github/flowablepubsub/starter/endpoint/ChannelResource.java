@@ -75,7 +75,7 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
                     stuck.activity(),
                     stuck.running().toSeconds(),
                     stuck.thread(),
- stuck.lookup());
+                    stuck.lookup());
         }
     }
 

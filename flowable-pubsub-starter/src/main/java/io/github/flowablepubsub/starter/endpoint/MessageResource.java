@@ -134,7 +134,8 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         ErrorText error = ErrorText.parse(message.reason(), message.error());
         boolean hidden = !views.showPayload() && !error.details().isEmpty();
         String frames = error.frames().replace("\n\t", "\n").strip();
-        return new LastError(error.summary(), hidden ? null : InboxViews.text(error.details()), hidden, InboxViews.text(frames));
+        return new LastError(
+                error.summary(), hidden ? null : InboxViews.text(error.details()), hidden, InboxViews.text(frames));
     }
 
     Similar similar(long id) {
