@@ -15,9 +15,9 @@ import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
 import io.github.flowablepubsub.support.Causes;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Blames the failure of a delivery attempt on the infrastructure, the process or the message. Has no side effects. */
@@ -33,7 +33,8 @@ final class FailureOutcomes {
      * @param activity where the process failed; null if unknown
      * @param lookup the expression of the channel's look-up, if that failed
      */
-    static Undelivered of(Throwable failure, FailureKind kind, Phase phase, @Nullable String activity, @Nullable String lookup) {
+    static Undelivered of(
+            Throwable failure, FailureKind kind, Phase phase, @Nullable String activity, @Nullable String lookup) {
         if (failure instanceof SchemaUnavailableException) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, failure.getMessage() + Reason.MESSAGES + "none");
         } else if (failure instanceof LookupMistakeException) {
@@ -41,12 +42,15 @@ final class FailureOutcomes {
         }
         Optional<String> hook = HookFailedException.hookOf(failure);
         boolean inOwnCode = phase != Phase.DELIVERING && hook.isEmpty();
+        Optional<String> blamed =
+                lookup == null ? hook.map(name -> "The " + name) : Optional.of(FailureText.lookup(lookup));
+        String blame = blamed.map(name -> name + " failed: ").orElse("");
         if (inOwnCode && (DatabaseFailures.isTransient(kind) || DatabaseFailures.isDatabasesFault(failure))) {
             return Outcome.undelivered(
                     Reason.INFRASTRUCTURE_FAILED,
                     describe("", failure, activity).stored());
         } else if (DatabaseFailures.isTransient(kind)) {
-            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, traced("", failure, activity));
+            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, traced(blame, failure, activity));
         }
         if (inOwnCode && Causes.include(failure, LinkageError.class)) {
             return Outcome.undelivered(
@@ -61,8 +65,7 @@ final class FailureOutcomes {
                     Reason.UNREADABLE,
                     traced("The search for receivers failed, and would fail again: ", failure, activity));
         }
-        Optional<String> blamed = lookup == null ? hook.map(name -> "The " + name) : Optional.of(FailureText.lookup(lookup));
-        String text = traced(blamed.map(name -> name + " failed: ").orElse(""), failure, activity);
+        String text = traced(blame, failure, activity);
         return kind == FailureKind.PERMANENT
                 ? Outcome.failedPermanently(text)
                 : Outcome.undelivered(Reason.PROCESS_FAILED, text);
@@ -74,7 +77,8 @@ final class FailureOutcomes {
                 .filter(UnknownBeanException.class::isInstance)
                 .findFirst()
                 .map(unknown -> describe(blame + unknown.getMessage() + ": ", failure, activity))
-                .orElseGet(() -> describe(blame, failure, activity).withFramesOf(failure))
+                .orElseGet(() ->
+                        describe(blame, failure, activity).withFramesOf(failure).withMessages(messages(failure)))
                 .stored();
     }
 
@@ -83,12 +87,6 @@ final class FailureOutcomes {
      * body. The details have the exception messages, which may.
      */
     private static ErrorText describe(String blame, Throwable failure, @Nullable String activity) {
-        String messages = Causes.chain(failure).stream()
-                .limit(MAX_MESSAGES)
-                .map(Throwable::getMessage)
-                .filter(Objects::nonNull)
-                .distinct()
-                .collect(Collectors.joining("; "));
         String summary = blame
                 + CaughtFailureException.sentenceOf(failure)
                         .map(caught -> caught + ": ")
@@ -96,6 +94,15 @@ final class FailureOutcomes {
                 + DatabaseAdvice.of(failure).map(advice -> advice + ": ").orElse("")
                 + Causes.names(failure)
                 + (activity == null ? "" : " at activity " + activity);
-        return new ErrorText(summary, messages);
+        return new ErrorText(summary, "").withMessages(messages(failure));
+    }
+
+    private static List<String> messages(Throwable failure) {
+        return Causes.chain(failure).stream()
+                .limit(MAX_MESSAGES)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 }

@@ -7,6 +7,8 @@ import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.StackFrames;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
+import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,8 @@ public record ErrorText(String summary, String details, String frames) {
     /** The length to which long details may shorten the frames. It still holds the top frame and the application's. */
     private static final int MIN_FRAMES = 500;
 
+    private static final int MIN_MESSAGE = 20;
+
     public ErrorText(String summary, String details) {
         this(summary, details, "");
     }
@@ -70,6 +74,29 @@ public record ErrorText(String summary, String details, String frames) {
         int length = Ints.min(StackFrames.MAX_LENGTH, free, Math.max(MIN_FRAMES, free - details.length()));
         return new ErrorText(
                 summary, details, StackFrames.of(failure, length - BEFORE_FRAMES.length() - AFTER_FRAMES.length()));
+    }
+
+    /**
+     * Returns this text with the exceptions' messages as its details. If they do not fit, the longest are shortened.
+     * Cutting the end instead would lose the root cause's message, which comes last.
+     */
+    public ErrorText withMessages(List<String> messages) {
+        int free = ROOM - storedSummary().length() - SEPARATOR.length() - 2 * messages.size();
+        int limit = Integer.MAX_VALUE;
+        int left = messages.size();
+        for (int length : messages.stream().map(String::length).sorted().toList()) {
+            if (length > free / left) {
+                limit = Math.max(MIN_MESSAGE, free / left);
+                break;
+            }
+            free -= length;
+            left--;
+        }
+        StringJoiner joined = new StringJoiner("; ");
+        for (String message : messages) {
+            joined.add(Texts.storable(message, limit));
+        }
+        return new ErrorText(summary, joined.toString(), frames);
     }
 
     /** Creates the text for a message that was delivered, but deserves an operator's attention. */
@@ -102,7 +129,9 @@ public record ErrorText(String summary, String details, String frames) {
 
     /** Returns a stored error as it is, but without its frames. */
     public static String withoutFrames(@Nullable String reason, String error) {
-        return parse(reason, error).frames.isEmpty() ? error : FRAMES.matcher(error).replaceFirst("");
+        return parse(reason, error).frames.isEmpty()
+                ? error
+                : FRAMES.matcher(error).replaceFirst("");
     }
 
     private static ErrorText split(@Nullable String reason, @Nullable String error) {

@@ -66,7 +66,11 @@ public final class StackFrames {
      * {@code ... 12 more} stands for omitted frames. Returns an empty text if no frame fits, or there is none.
      */
     public static String of(Throwable failure, int maxLength) {
-        return new StackFrames(failure).fitting(maxLength);
+        try {
+            return new StackFrames(failure).fitting(maxLength);
+        } catch (RuntimeException e) {
+            return ""; // an exception may override getStackTrace, as a mock does, and must still be recorded
+        }
     }
 
     private void continueWith(Throwable wrapper) {
@@ -98,6 +102,9 @@ public final class StackFrames {
                 .filter(index -> !isEngine(frames.get(index)) && !isLibrary(frames.get(index)))
                 .boxed()
                 .toList();
+        if (candidates.isEmpty() && rethrownAt == 0) {
+            return Set.of(); // the root cause has no frames, and those of the engine's wrapper would mislead
+        }
         Set<Integer> ranked = new LinkedHashSet<>();
         int end = frames.size();
         if (!candidates.isEmpty()) {

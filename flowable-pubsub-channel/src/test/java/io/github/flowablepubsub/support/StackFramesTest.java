@@ -87,6 +87,26 @@ class StackFramesTest {
     }
 
     @Test
+    void theEnginesWrapperDoesNotReplaceAMissingTrace() {
+        Throwable wrapper = new IllegalStateException(thrownAt());
+        wrapper.setStackTrace(thrownAt(ENGINE).getStackTrace());
+
+        assertThat(StackFrames.of(wrapper)).isEmpty();
+    }
+
+    @Test
+    void aMockedExceptionHasNoFrames() {
+        Throwable mock = new IllegalStateException() {
+            @Override
+            public StackTraceElement[] getStackTrace() {
+                return null;
+            }
+        };
+
+        assertThat(StackFrames.of(mock)).isEmpty();
+    }
+
+    @Test
     void aFramesNameCannotForgeALine() {
         assertThat(StackFrames.of(thrownAt(List.of("a\nError: b ‖ c"))))
                 .isEqualTo("\n\tat a?Error: b | c.run(Source.java:1)");
