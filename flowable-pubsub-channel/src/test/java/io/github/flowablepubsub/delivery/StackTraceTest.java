@@ -11,6 +11,7 @@ import com.shop.Billing;
 import io.github.flowablepubsub.channel.ClaimCheck;
 import io.github.flowablepubsub.channel.Delivery;
 import io.github.flowablepubsub.channel.ReceiverLookup;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
@@ -98,11 +99,7 @@ class StackTraceTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "",
-                "'receiverDelegateExpression': '${orders}'",
-                "'eventFilterDelegateExpression': '${filter}'"
-            })
+            strings = {"", "'receiverDelegateExpression': '${orders}'", "'eventFilterDelegateExpression': '${filter}'"})
     void afterCorrelationLogsTheApplicationsLine(String option) {
         publish(DIRECT, option, channel);
 
@@ -145,8 +142,8 @@ class StackTraceTest {
 
         synchronized (events) {
             assertThat(events.list)
-                    .filteredOn(event ->
-                            ThrowableProxyUtil.asString(event.getThrowableProxy()).contains(Billing.SECRET))
+                    .filteredOn(event -> ThrowableProxyUtil.asString(event.getThrowableProxy())
+                            .contains(Billing.SECRET))
                     .isNotEmpty()
                     .allMatch(event -> event.getLevel().equals(Level.DEBUG));
         }
@@ -195,6 +192,18 @@ class StackTraceTest {
                 .containsPattern(Billing.FRAME)
                 .contains("Parked by hand: later")
                 .endsWith("at activity bill");
+    }
+
+    @Test
+    void aLongDiscardReasonDisplacesTheFrames_notTheRootCause() {
+        InboxMessage message = parked("");
+        String error = new ErrorText("a.Failure", "d".repeat(800) + "; No account", "\n\tat a.B.c(B.java:1)".repeat(45))
+                .stored();
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set LAST_ERROR_ = '" + error + "' where ID_ = " + message.id());
+
+        inbox.discard(message.seen(), "erika", "x".repeat(900));
+
+        assertThat(inbox.get(message.id()).orElseThrow().error()).endsWith("; No account");
     }
 
     @Test
