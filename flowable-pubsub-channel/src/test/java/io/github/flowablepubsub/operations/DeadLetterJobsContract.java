@@ -350,7 +350,7 @@ abstract class DeadLetterJobsContract {
 
     /** The keys have the characters that SQL's LIKE treats specially, and one of them begins with the other. */
     @Test
-    void theJobOfAConflictNamesEveryMessageWithItsDeduplicationKey_andNoOther() {
+    void aConflictListsExactlyTheMessagesWithItsDeduplicationKey() {
         List<Long> rows = new ArrayList<>();
         for (String key : List.of("ä_%!\\", "ä_%!\\", "ä_%!\\#2", "ä_%!\\#2", "ä_%!\\")) {
             ByteString body = ByteString.copyFromUtf8(Models.completion("h" + rows.size(), 1));
@@ -359,10 +359,10 @@ abstract class DeadLetterJobsContract {
                     .id());
         }
 
-        String report = jobs().management()
-                .getDeadLetterJobExceptionStacktrace(
-                        jobs().deadLetter(rows.get(4)).getId());
+        Diagnosis diagnosis = lab().node.pubsub.inbox().diagnose(rows.get(4)).orElseThrow();
 
-        assertThat(report).contains("key h0: parked", "key h1: parked").doesNotContain("key h2", "key h3");
+        assertThat(diagnosis.copies())
+                .extracting(copy -> copy.correlationKey() + " " + copy.state())
+                .containsExactlyInAnyOrder("h0 PARKED", "h1 PARKED");
     }
 }
