@@ -62,7 +62,7 @@ public class CaseTest {
         /** Blocks the delivery until the test opens the latch, for at most 20 seconds. */
         public boolean block() throws InterruptedException {
             begun.countDown();
-            return open.await(20, TimeUnit.SECONDS);
+            return open.await(3, TimeUnit.MINUTES);
         }
 
         /** Always throws, to simulate a failing task. */
@@ -265,18 +265,18 @@ public class CaseTest {
 
     /** The CMMN counterpart of {@link CrossChannelTest#aUniqueStartSucceedsWithASingleDatabaseConnection}. */
     @Test
-    public void aUniqueStartOfACaseSucceedsWithASingleDatabaseConnection() {
+    public void aUniqueCaseStartNeedsOnlyOneDatabaseConnection() {
         lab().deployCase(startedBy("frugal", "frugal", UNIQUE));
         lab().pool.setPoolMaximumActiveConnections(1);
+        lab().pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE); // or the pool would end such a deadlock itself
         try {
             for (int i = 0; i < 5; i++) {
                 publish("frugal", "s" + i);
             }
-            await().atMost(Duration.ofSeconds(15))
-                    .until(() -> lab().inbox
-                                    .rows("EVENT_KEY_ = 'frugal' and STATE_ = 'DONE' and ATTEMPTS_ = 1")
-                                    .size()
-                            == 5);
+            await().until(() -> lab().inbox
+                            .rows("EVENT_KEY_ = 'frugal' and STATE_ = 'DONE' and ATTEMPTS_ = 1")
+                            .size()
+                    == 5);
         } finally {
             lab().pool.setPoolMaximumActiveConnections(20);
         }

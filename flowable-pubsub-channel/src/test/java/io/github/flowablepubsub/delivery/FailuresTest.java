@@ -96,7 +96,7 @@ class FailuresTest {
 
         private void awaitQuietly() {
             try {
-                assertThat(goOn.await(20, TimeUnit.SECONDS)).isTrue();
+                assertThat(goOn.await(3, TimeUnit.MINUTES)).isTrue();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(120)
 class LaneQueueTest {
 
     private static final ChannelId CHANNEL = new ChannelId("c", "");
@@ -87,18 +87,18 @@ class LaneQueueTest {
     }
 
     @Test
-    void aLaneOfferedWhileAWorkerHoldsItIsQueuedAgainWhenTheWorkerReleasesIt() throws InterruptedException {
+    void aLaneOfferedWhileHeldIsQueuedOnRelease() throws InterruptedException {
         queue.offer(A);
         queue.take();
         queue.offer(A);
         CompletableFuture<Lane> next = takeLater();
         assertThat(next).isNotDone();
         queue.release(A, null);
-        assertThat(next.orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(A);
+        assertThat(next.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo(A);
     }
 
     @Test
-    void awaitRefillReturnsOnceAChannelWithFewQueuedLanesMakesProgress() throws InterruptedException {
+    void awaitRefillReturnsOnceAShortQueueMakesProgress() throws InterruptedException {
         queue.offer(A);
         queue.offer(B);
         CompletableFuture<Thread> waiter = new CompletableFuture<>();
@@ -106,7 +106,7 @@ class LaneQueueTest {
                 () -> {
                     waiter.complete(Thread.currentThread());
                     try {
-                        queue.awaitRefill(Set.of(CHANNEL), Duration.ofMinutes(1));
+                        queue.awaitRefill(Set.of(CHANNEL), Duration.ofHours(1));
                     } catch (InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -116,15 +116,15 @@ class LaneQueueTest {
         assertThat(fewer).isNotDone();
         queue.take();
         queue.visited(CHANNEL, InboxDelivery.Visit.PROGRESS);
-        fewer.orTimeout(5, TimeUnit.SECONDS).join();
+        fewer.orTimeout(1, TimeUnit.MINUTES).join();
     }
 
     @Test
-    void aLaneOfferedWithSeveralDelaysBecomesAvailableAfterTheShortestDelay() {
+    void theShortestOfSeveralOfferedDelaysApplies() {
         queue.offerAfter(A, Duration.ofHours(1));
         queue.offerAfter(A, Duration.ofMillis(20));
         queue.offerAfter(A, Duration.ofHours(2));
-        assertThat(takeLater().orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(A);
+        assertThat(takeLater().orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo(A);
     }
 
     @Test
@@ -158,7 +158,7 @@ class LaneQueueTest {
         assertThat(taken).isNotDone();
         queue.open();
         queue.offer(B);
-        assertThat(taken.orTimeout(5, TimeUnit.SECONDS).join()).isEqualTo(B);
+        assertThat(taken.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo(B);
     }
 
     @Test

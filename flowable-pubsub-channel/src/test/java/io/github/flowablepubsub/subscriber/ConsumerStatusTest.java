@@ -45,7 +45,6 @@ class ConsumerStatusTest {
 
     private ConsumerStatus runs(String channel) {
         return Awaitility.await(channel + " runs")
-                .atMost(Duration.ofSeconds(15))
                 .until(() -> status(channel), status -> status.state() == ConsumerStatus.State.RUNNING);
     }
 

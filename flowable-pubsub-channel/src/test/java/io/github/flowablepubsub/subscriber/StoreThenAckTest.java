@@ -2,6 +2,7 @@ package io.github.flowablepubsub.subscriber;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.engine.PubSubSettings;
@@ -208,9 +209,8 @@ class StoreThenAckTest {
         startOrders(0, 50);
         List<String> ids = publish(0, 2000);
         Lab.eventually("some stored", () -> !inbox.rows().isEmpty());
-        long begin = System.nanoTime();
-        node().close();
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(25));
+        // The manual recommends this grace period for the four steps of a shutdown.
+        assertTimeoutPreemptively(Duration.ofMinutes(1), node()::close);
         node = null;
         // Google's client may drop acks at a stop, so a stored message may come again.
         assertThat(server.stats(SUB).acks())

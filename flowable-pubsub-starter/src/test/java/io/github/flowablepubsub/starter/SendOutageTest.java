@@ -276,18 +276,30 @@ class SendOutageTest {
     }
 
     @Test
-    void sendsFailFastOnAnExhaustedPubSubQuota_andDoNotUseUpTheDatabaseConnectionPool() {
+    void hangingSendsLeaveTwoDatabaseConnectionsFree() {
+        deploy("hanging", "{\"timeout\": \"PT3M\"}", ""); // the sends hang until the topic is healed
+        pubSub.refuse("hanging", Status.RESOURCE_EXHAUSTED);
+        var pool = app.context().getBean(HikariDataSource.class).getHikariPoolMXBean();
+
+        app.startOrders("hanging", 40);
+
+        try {
+            soon().until(() -> events(pubSub.refused("hanging")) >= 7);
+            soon().until(() -> pool.getActiveConnections() <= 8 && pool.getThreadsAwaitingConnection() == 0);
+        } finally {
+            pubSub.heal("hanging");
+        }
+        assertThat(after(Duration.ZERO, "hanging")).isEmpty();
+        assertThat(events(pubSub.server.published("hanging"))).isEqualTo(80);
+    }
+
+    @Test
+    void sendsFailFastOnAnExhaustedQuota() {
         deploy("quota", "{\"timeout\": \"PT5S\"}", "");
         pubSub.refuse("quota", Status.RESOURCE_EXHAUSTED);
-        var pool = app.context().getBean(HikariDataSource.class).getHikariPoolMXBean();
 
         app.startOrders("quota", 40);
 
-        soon().until(() -> events(pubSub.refused("quota")) >= 7);
-        await("two free connections")
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(3))
-                .until(() -> pool.getActiveConnections() <= 8 && pool.getThreadsAwaitingConnection() == 0);
         assertThat(after(Duration.ZERO, "quota")).hasSize(40).allSatisfy(send -> {
             assertThat(send.state()).isEqualTo(FAILING);
             assertThat(send.error()).contains("quota is exhausted");

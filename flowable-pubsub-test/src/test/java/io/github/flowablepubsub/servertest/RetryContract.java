@@ -11,29 +11,25 @@ import com.google.pubsub.v1.RetryPolicy;
 import com.google.pubsub.v1.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Contract tests for the redelivery delay of a retry policy. Each measurement starts before the request that causes the
- * delay, so a busy machine can only make the measured delay longer. The tests therefore check an upper bound against
- * the shortest of several measurements.
- */
+/** Contract tests for the redelivery delay of a retry policy. */
 interface RetryContract extends Contract {
 
     @Test
-    default void redeliveryDelayDoublesWithEachNackUpToTheMaximumBackoff() throws Exception {
+    default void redeliveryDelayDoublesUpToTheMaximumBackoff() throws Exception {
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setRetryPolicy(policy(1, 2))));
             clients.publish(message("a"));
-            List<Duration> delays = delaysAfterNacks(pulls, 4);
-            assertThat(delays.subList(1, 4))
-                    .allSatisfy(delay -> assertThat(delay).isGreaterThan(Duration.ofMillis(1700)));
-            // Without a maximum backoff, the third and fourth delays would be 4 and 8 seconds.
-            assertThat(Collections.min(delays.subList(2, 4))).isLessThan(Duration.ofSeconds(4));
+            List<Redelivery> redeliveries = nack(pulls, 4);
+            assertThat(redeliveries.subList(1, 4)).allSatisfy(redelivery -> {
+                assertThat(redelivery.receivedAfter()).isGreaterThan(Duration.ofMillis(1700));
+                // Without a maximum backoff, the last delay would be 8 seconds.
+                assertThat(redelivery.withheldFor()).isLessThan(Duration.ofMillis(3900));
+            });
             assumeWithout(Gap.FIRST_RETRY_NOT_DELAYED);
-            assertThat(delays.get(0)).isGreaterThan(Duration.ofMillis(900));
+            assertThat(redeliveries.get(0).receivedAfter()).isGreaterThan(Duration.ofMillis(900));
         }
     }
 
@@ -44,14 +40,9 @@ interface RetryContract extends Contract {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setRetryPolicy(policy(2, 2))));
             clients.publish(message("a"));
             ReceivedMessage received = pulls.one();
-            List<Duration> delays = new ArrayList<>();
-            for (int i = 0; i < 2; i++) {
-                long start = System.nanoTime();
-                pulls.extend(1, received);
-                received = pulls.one();
-                delays.add(Duration.ofNanos(System.nanoTime() - start));
-            }
-            assertThat(Collections.min(delays)).isBetween(Duration.ofMillis(2900), Duration.ofSeconds(5));
+            Redelivery redelivery = Redelivery.after(() -> pulls.extend(1, received), pulls);
+            assertThat(redelivery.receivedAfter()).isGreaterThan(Duration.ofMillis(2900));
+            assertThat(redelivery.withheldFor()).isLessThan(Duration.ofSeconds(5));
         }
     }
 
@@ -105,7 +96,8 @@ interface RetryContract extends Contract {
             Pulls pulls = new Pulls(clients, clients.subscription());
             clients.publish(message("a"));
             // The default retry policy would delay each redelivery by at least ten seconds.
-            assertThat(Collections.min(delaysAfterNacks(pulls, 5))).isLessThan(Duration.ofSeconds(5));
+            assertThat(nack(pulls, 5)).allSatisfy(redelivery -> assertThat(redelivery.withheldFor())
+                    .isLessThan(Duration.ofSeconds(5)));
         }
     }
 
@@ -130,17 +122,15 @@ interface RetryContract extends Contract {
         }
     }
 
-    /** Nacks a message {@code count} times, and returns the delay before each redelivery. */
-    private static List<Duration> delaysAfterNacks(Pulls pulls, int count) {
-        List<Duration> delays = new ArrayList<>();
-        ReceivedMessage received = pulls.one();
+    /** Nacks a message {@code count} times, and returns its redeliveries. */
+    private static List<Redelivery> nack(Pulls pulls, int count) {
+        List<Redelivery> redeliveries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            long start = System.nanoTime();
-            pulls.nack(received);
-            received = pulls.one();
-            delays.add(Duration.ofNanos(System.nanoTime() - start));
+            ReceivedMessage received =
+                    i == 0 ? pulls.one() : redeliveries.get(i - 1).message();
+            redeliveries.add(Redelivery.after(() -> pulls.nack(received), pulls));
         }
-        return delays;
+        return redeliveries;
     }
 
     private static RetryPolicy policy(int minimumSeconds, int maximumSeconds) {

@@ -93,7 +93,7 @@ class ConsoleTest extends ConsoleFixture {
                 .contains("erika delivered the message", "erika removed a token")
                 .doesNotContain("Next attempt");
         Invoices invoices = app.getBean(Invoices.class);
-        await().until(() -> invoices.find(ORDER).isPresent());
+        soon().until(() -> invoices.find(ORDER).isPresent());
         assertThat(invoices.find(ORDER).orElseThrow().aufrufe()).isEqualTo(1);
         assertThat(orders.waiting(ORDER)).isEmpty();
     }
@@ -149,7 +149,7 @@ class ConsoleTest extends ConsoleFixture {
         String id = server.publish(
                 "auftrag-rueckmeldungen", body, Map.of("ereignisTyp", "auftragAbgeschlossen", "a", SCRIPT));
         InboxFilter filter = InboxFilter.UNFINISHED.withCorrelationKey(SCRIPT);
-        await().until(() -> !inbox.find(filter, 0, 1).messages().isEmpty());
+        soon().until(() -> !inbox.find(filter, 0, 1).messages().isEmpty());
         InboxMessage message = inbox.find(filter, 0, 1).messages().get(0);
         assertThat(message.messageId()).isEqualTo(id);
         browser.open("about:blank");
@@ -161,7 +161,7 @@ class ConsoleTest extends ConsoleFixture {
 
         server.publish("grosse-auftraege", "", Map.of("datei", IMAGE));
         InboxFilter failing = InboxFilter.UNFINISHED.withReason(Reason.PROCESS_FAILED);
-        await().until(() -> !inbox.find(failing, 0, 1).messages().isEmpty());
+        soon().until(() -> !inbox.find(failing, 0, 1).messages().isEmpty());
         browser.open(page + "#/" + inbox.find(failing, 0, 1).messages().get(0).id());
         assertThat(browser.textWith("can't be fetched")).contains("file: " + IMAGE);
         assertThat(browser.run("return window.hacked ?? null")).isNull();
@@ -196,7 +196,7 @@ class ConsoleTest extends ConsoleFixture {
                     "{method: 'POST', credentials: 'include', headers: {'Content-Type': 'application/json'}, body: '{\"why\": \"x\"}'}")) {
                 browser.run("window.done = false; fetch('" + target + "', " + request
                         + ").catch(() => 0).then(() => window.done = true)");
-                await().until(() -> Boolean.TRUE.equals(browser.run("return window.done")));
+                soon().until(() -> Boolean.TRUE.equals(browser.run("return window.done")));
             }
             browser.click(By.tagName("button"));
             browser.textWith("403|Forbidden|401");
@@ -387,7 +387,7 @@ class ConsoleTest extends ConsoleFixture {
             press("Resume auftragRueckmeldungen");
             confirm("finished");
             isInvoicedOnce("A-5001");
-            await().until(() -> plugin.runtime().pausedChannels().isEmpty());
+            soon().until(() -> plugin.runtime().pausedChannels().isEmpty());
         } finally {
             second.close();
         }

@@ -564,7 +564,7 @@ class InboxEndpointTest {
                 "--test.logged-in=true",
                 "--flowable.pubsub.admin.write-roles=OPERATOR",
                 "--flowable.pubsub.admin.show-payload=true")) {
-            await().untilAsserted(() -> assertThat(
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(
                             ok(app, "/channels/c/preview", "{\"payload\": \"{\\\"auftragId\\\": 7}\"}"))
                     .contains("\"correlationKey\":\"7\"", "\"fields\":{\"auftragId\":\"7\"}"));
             assertThat(ok(app, "/channels/c/preview", "{\"payload\": \"{\"}")).contains("not valid JSON");
@@ -637,7 +637,7 @@ class InboxEndpointTest {
                         .hasValueSatisfying(found -> assertThat(found).startsWith(type));
             });
             parked(app, 1);
-            await().untilAsserted(() -> assertThat(ok(app, "/channels", null))
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(ok(app, "/channels", null))
                     .contains("\"channel\":\"c\",\"state\":\"RUNNING\"", "\"relay\":true", "\"stored\":1"));
             assertThat(ok(app, "/day", null)).contains("\"state\":\"PARKED\",\"messages\":1");
         }

@@ -125,7 +125,7 @@ class LookupPageTest extends ConsoleFixture {
     }
 
     @Test
-    void theListAndTheOverviewSayThatTheChannelIsNotCounted() throws IOException {
+    void theConsoleSaysThatTheChannelIsNotCounted() throws IOException {
         assertThat(show("/waiting", "channel contracts are not counted")).contains("awaitedAt");
         browser.wholePictures("lookup-not-counted");
         assertThat(show("/", "channel contracts are not counted")).doesNotContain("overdue or suspended");
