@@ -43,12 +43,12 @@ class PullSessionTest {
     }
 
     @Test
-    void anAbandonedSessionClosesItsStreamWithoutWaitingForTheClientLibrary() throws Exception {
+    void anAbandonedSessionClosesItsStreamItself() throws Exception {
         assertNackedMessageIsLeftToOthers(PullSession::abandon);
     }
 
     @Test
-    void aStoppedSessionClosesItsStreamWithoutWaitingForTheClientLibrary() throws Exception {
+    void aStoppedSessionClosesItsStreamItself() throws Exception {
         assertNackedMessageIsLeftToOthers(PullSession::stop);
     }
 
@@ -77,14 +77,18 @@ class PullSessionTest {
 
     private void assertNackedMessageIsLeftToOthers(Consumer<PullSession> end) throws Exception {
         PullSession session = sessionWithMessage();
+        // Google's client may drop the nack of its last message as it terminates. A second message keeps it alive.
+        server.publish("orders", "{}");
+        soon().until(() -> received.size() == 2);
 
         end.accept(session);
 
         soon().untilAsserted(() -> assertThat(server.stats(SUB).openStreams()).isZero());
         received.remove().nack();
         soon().until(() -> server.stats(SUB).backlog() == 1);
+        received.remove().nack();
         session.awaitStopped(System.nanoTime() + Duration.ofSeconds(30).toNanos());
-        assertThat(server.stats(SUB).deliveries()).isEqualTo(1);
+        assertThat(server.stats(SUB).deliveries()).isEqualTo(2);
         assertThat(server.stats(SUB).streamsOpened()).isEqualTo(1);
     }
 
