@@ -71,7 +71,11 @@ public class CrossChannelTest {
                 for (int i = 0; i < 10; i++) {
                     server.publish("replies", ByteString.copyFromUtf8(Models.completion("u" + i % 5, i)), Map.of(), "");
                 }
-                await().until(() -> inbox.rows("STATE_ = 'DONE'").size() == 10);
+                try {
+                    await().until(() -> inbox.rows("STATE_ = 'DONE'").size() == 10);
+                } finally {
+                    pool.setPoolMaximumActiveConnections(20); // a deadlocked node could not be closed
+                }
                 assertThat(inbox.rows("REASON_ = 'UNIQUE_INSTANCE_EXISTS'")).hasSize(5);
                 assertThat(inbox.rows("REASON_ is null and ATTEMPTS_ = 1")).hasSize(5);
             }
