@@ -78,7 +78,7 @@ class WebApplicationTest {
     }
 
     @Test
-    void theAppDeliversOnTablesCreatedByFlyway_andBecomesUnreadyWhenPubSubDeniesAccess() throws Exception {
+    void aWorkingAppBecomesUnreadyWhenPubSubDeniesAccess() throws Exception {
         try (var app = start()) {
             RuntimeService runtime = app.getBean(RuntimeService.class);
             String order = runtime.startProcessInstanceByKey("order", Map.of("order", "1", "shipped", ""))

@@ -268,7 +268,8 @@ public class CaseTest {
     public void aUniqueCaseStartNeedsOnlyOneDatabaseConnection() {
         lab().deployCase(startedBy("frugal", "frugal", UNIQUE));
         lab().pool.setPoolMaximumActiveConnections(1);
-        lab().pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE); // or the pool would end such a deadlock itself
+        // The pool reclaims overdue connections, which would hide a start that waits for a second one.
+        lab().pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         try {
             for (int i = 0; i < 5; i++) {
                 publish("frugal", "s" + i);

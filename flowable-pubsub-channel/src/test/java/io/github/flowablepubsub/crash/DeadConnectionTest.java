@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class DeadConnectionTest {
     @Test
-    void aDeadConnectionIsReportedAndRebuiltWhileAnIdleConnectionStaysUp() throws IOException {
+    void onlyADeadConnectionIsReportedAndRebuilt() throws IOException {
         Server mute = silentServer(false);
         Server quiet = silentServer(true);
         FaultyPubSub healthy = new FaultyPubSub();

@@ -693,7 +693,7 @@ class ConflictAdviceTest {
     }
 
     @Test
-    void theRetryOfAnEnteredBroadcastIsSaidToReachOneListener() {
+    void retryingAnEnteredBroadcastReachesOneListenerAsAdvised() {
         String first = start("listening", "mistyped-" + order);
         publish(BROADCASTS, "mistyped-" + order, "mistyped", "DONE");
         long entry = enter(BROADCASTS, startReceivers(BROADCASTS, order).get(0), "PARKED");

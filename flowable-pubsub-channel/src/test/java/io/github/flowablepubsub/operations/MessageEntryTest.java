@@ -88,7 +88,7 @@ class MessageEntryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"park", "ignore"})
-    void aBroadcastIsParkedIfAnOperatorAlreadyEnteredIt_andARetryReachesTheOtherReceivers(String onConflict) {
+    void aBroadcastWithAnEnteredCopyIsParkedUntilRetried(String onConflict) {
         String name = "recall-" + onConflict;
         String chosen = deployAndStart(
                 name,

@@ -149,7 +149,7 @@ class StoreThenAckTest {
 
     @Tag("extended")
     @Test
-    void aBurstIsStoredInBatches_butASingleMessageDoesNotWaitForAFullBatch() {
+    void batchesAreStoredWithoutWaitingUntilTheyAreFull() {
         start();
         List<String> warm = publish(0, 1);
         awaitStoredOnce(warm);

@@ -225,7 +225,7 @@ class ConflictPageTest extends ConsoleFixture {
     }
 
     @Test
-    void thePageSaysThatTheOutcomeOfARemovedMessageIsUnknown() throws IOException {
+    void theOutcomeOfARemovedMessageIsShownAsUnknown() throws IOException {
         begin(PAID, "A-4001");
         long first = publish(PAID, "A-4001", "P-4", "09:14", MessageState.DONE);
         long copy = publish(PAID, "A-4001", "P-4", "09:16", MessageState.PARKED);

@@ -67,7 +67,7 @@ class ConsoleTest extends ConsoleFixture {
     /** The operator in this test uses only the keyboard. */
     @Test
     @Order(1)
-    void anOperatorDeliversAnAmbiguousMessageToOneOfTwoTokens_andTheOrderIsInvoicedOnce() throws IOException {
+    void deliveringToOneOfTwoTokensInvoicesTheOrderOnce() throws IOException {
         browser.open(page);
         assertThat(browser.textWith("3\\s+Parked.*Delivered 8.*Connected"))
                 .contains("Several receivers", "No receiver found", "Unreadable", "Logged in as erika")

@@ -558,7 +558,7 @@ class InboxEndpointTest {
     }
 
     @Test
-    void previewingAMessageReturnsItsCorrelationKeyAndFieldsWithoutStoringIt() {
+    void aPreviewMapsAMessageWithoutStoringIt() {
         try (ConfigurableApplicationContext app = run(
                 EXPOSED,
                 "--test.logged-in=true",
@@ -645,7 +645,7 @@ class InboxEndpointTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void ifNoRolesAreConfiguredEditAndPauseAreRefused_andAWarningIsLoggedAtStartUp(CapturedOutput output) {
+    void editAndPauseAreRefusedWithoutConfiguredRoles(CapturedOutput output) {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             assertThat(output).contains("Set flowable.pubsub.admin.read-roles");
             assertThat(RouteTable.writingPaths("1"))
