@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class HeldUpBySuspensionTest {
 
     private final BillingLab lab = new BillingLab(settings -> settings.setSweepInterval(Duration.ofMinutes(5)));

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class MissedWakeUpsTest {
 
     private final Lab lab = Lab.start(
