@@ -275,7 +275,7 @@ public interface EnterContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"sifted", "keyless", "retyped"})
-    default void aRetriedMessageIsParkedIfAnOperatorMayAlreadyHaveEnteredItManually(String key) {
+    default void aRetryParksAMessageThatMayHaveBeenEntered(String key) {
         WaitingInstance wait = waitInLoop(key, key.equals("sifted") ? ", 'eventFilter': [{'path': '/auftragId'}]" : "");
         String body = "{\"auftrag_id\": \"" + key + "-2\"}";
         InboxMessage first = settled(lab().publish(key, body));

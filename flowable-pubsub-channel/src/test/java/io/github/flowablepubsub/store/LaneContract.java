@@ -31,7 +31,7 @@ interface LaneContract {
     InboxBench bench();
 
     @Test
-    default void anOrderKeyLockedByAnotherTransactionIsSkipped_whileOtherOrderKeysCanBeLocked() throws Exception {
+    default void onlyTheOrderKeyLockedByAnotherTransactionIsSkipped() throws Exception {
         ChannelId channel = bench().newChannel();
         store(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "KEY"));
         CountDownLatch locked = new CountDownLatch(1);

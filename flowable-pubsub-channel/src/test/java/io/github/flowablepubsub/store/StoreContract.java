@@ -141,7 +141,7 @@ interface StoreContract {
 
     /** Storing must not wait for the row lock or the lane lock of a running delivery. */
     @Test
-    default void storingDoesNotWaitForARunningDeliveryWithTheSameOrderKey() throws Exception {
+    default void storingDoesNotWaitForALockedOrderKey() throws Exception {
         ChannelId channel = bench().newChannel();
         NewMessage first = InboxBench.message(channel, "1", "key");
         bench().store(channel, List.of(first));
