@@ -143,16 +143,19 @@ public class CrossChannelTest {
                 lab.publish("starts", "{\"auftragId\": \"slow\"}");
             }
             ledger.begun.await();
-            await("the other four to lose the race")
-                    .until(() -> lab.inbox
-                                    .rows("LAST_ERROR_ like '%LostRaceException%'")
-                                    .size()
-                            == 4);
-            String other = lab.publish("others", Models.completion("w1", 1));
-            lab.inbox.messageInState(other, "DONE");
-            assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'starts' and STATE_ = 'DONE'"))
-                    .isEmpty();
-            ledger.open.countDown();
+            try {
+                await("the other four to lose the race")
+                        .until(() -> lab.inbox
+                                        .rows("LAST_ERROR_ like '%LostRaceException%'")
+                                        .size()
+                                == 4);
+                String other = lab.publish("others", Models.completion("w1", 1));
+                lab.inbox.messageInState(other, "DONE");
+                assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'starts' and STATE_ = 'DONE'"))
+                        .isEmpty();
+            } finally {
+                ledger.open.countDown();
+            }
             Lab.eventually("started", () -> lab.inbox.rows("STATE_ = 'DONE'").size() == 6);
             assertThat(ledger.of("slow")).hasSize(1);
         }
