@@ -55,7 +55,7 @@ class PublisherIncidentTest {
     @Tag("extended")
     @Test
     void messagesParkedDueToARenamedKeyFieldAreDeliveredAfterAMappingFixAndABulkRetry() throws IOException {
-        String manual = Files.readString(Path.of("../docs/rules.md"));
+        String manual = Files.readString(Path.of("../docs/operations.md"));
         lab.channel("orderUpdates", "{}");
         for (int i = 0; i < RENAMED; i++) {
             start("R-" + i);
