@@ -69,14 +69,15 @@ function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
   const sum = (some) => some.reduce((total, group) => total + group.messages, 0);
   const failing = groups.filter(isFailing);
   const reasons = new Set(failing.map(({ reason }) => reason));
-  /** @type {(label: string, number: number, href: string, needsOperator?: boolean) => Content} */
+  /** @type {(label: string, number: number, href: string | false, needsOperator?: boolean) => Content} */
   const tile = (label, number, href, needsOperator = number > 0) =>
-    el("li", {}, el("a", { href, class: needsOperator && "needed" }, el("b", {}, count(number)), " ", label));
+    el("li", {}, el("a", { ...(href && { href }), class: needsOperator && "needed" }, el("b", {}, count(number)), " ", label));
   return el(
     "ul",
     { "aria-label": "Counts" },
     tile("Parked", sum(groups.filter(({ state }) => state === "PARKED")), "#/messages?state=PARKED"),
-    tile("Failing", sum(failing), address("/messages", { state: "OPEN", reason: reasons.size > 1 ? undefined : (failing[0]?.reason ?? "PROCESS_FAILED") })),
+    // The list can filter by only one reason.
+    tile("Failing", sum(failing), reasons.size <= 1 && address("/messages", { state: "OPEN", reason: failing[0]?.reason ?? "PROCESS_FAILED" })),
     tile("Failed jobs", jobs.counts.failing + jobs.counts.deadLettered, "#/jobs"),
     tile("Unsent", countUnsent(sends), "#/sends", sends.channels.some(({ failing, deadLettered }) => failing + deadLettered > 0)),
     tile("Overdue", overdue.instanceCount, "#/waiting?status=overdue"),

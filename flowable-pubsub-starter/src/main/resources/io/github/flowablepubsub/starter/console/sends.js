@@ -46,14 +46,14 @@ export function sendProblems(sends) {
       return {
         severity: deadLettered > 0 ? "STOPPED" : "FAILING",
         count: total,
-        href: "#/sends",
+        href: total === countUnsent(sends) ? "#/sends" : undefined,
         name: `Unsent to ${channel}`,
         what: `Unsent: ${deadLettered > 0 ? "Out of retries" : "Being retried"}`,
         cause: first?.error,
         where: first ? [first.activityName ?? first.activity, channel] : [channel],
         since: first?.since,
         details: async () => showSends(failed, senderIn(sends)),
-        action: (total === 1 && first && advise(retrySendButton(first))) || el("a", { href: "#/sends" }, "Show the events"),
+        action: (total === 1 && first && advise(retrySendButton(first))) || el("a", { href: "#/sends" }, "Show all unsent events"),
       };
     });
 }
