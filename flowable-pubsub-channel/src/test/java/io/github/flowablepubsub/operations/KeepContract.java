@@ -16,9 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.common.engine.api.delegate.event.FlowableEventListener;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.event.AbstractFlowableEngineEventListener;
+import org.flowable.engine.delegate.event.FlowableActivityEvent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -176,6 +181,43 @@ public interface KeepContract {
         payments.awaitDelivery(first);
         assertThat(payments.settled(second)).containsExactly("DISCARDED");
         assertThat(payments.bookings(order)).isOne();
+    }
+
+    @Test
+    @Tag("extended")
+    default void keepDiscardsNoCopyDuringItsDelivery() {
+        Payments payments = new Payments(lab(), "keep-running");
+        long running = payments.publish("A", "first", "WAITING");
+        long kept = payments.publish("A", "second", "PARKED");
+        AtomicInteger runs = new AtomicInteger();
+        CountDownLatch finish = new CountDownLatch(1);
+        FlowableEventListener step = new AbstractFlowableEngineEventListener() {
+            @Override
+            protected void activityCompleted(FlowableActivityEvent event) {
+                if (event.getActivityId().equals("unpaid")) {
+                    runs.incrementAndGet();
+                    Uninterruptibles.awaitUninterruptibly(finish);
+                }
+            }
+        };
+        RuntimeService runtime = lab().node.engine.getRuntimeService();
+        runtime.addEventListener(step);
+        try {
+            String order = payments.startOrder("A");
+            Lab.eventually("the step runs", () -> runs.get() > 0);
+
+            RepairResult result = payments.keep(kept, running);
+            finish.countDown();
+
+            List<String> states = payments.settled(running, kept);
+            assertThat(runs).as("runs of the step").hasValue(1);
+            assertThat(result).isInstanceOf(RepairResult.Busy.class);
+            assertThat(states).containsExactly("DONE", "PARKED");
+            assertThat(payments.bookings(order)).isOne();
+        } finally {
+            finish.countDown();
+            runtime.removeEventListener(step);
+        }
     }
 
     @Test
