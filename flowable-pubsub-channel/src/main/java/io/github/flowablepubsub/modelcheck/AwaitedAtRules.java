@@ -48,7 +48,7 @@ record AwaitedAtRules(Deployed deployed, Inbound channel) {
                         event,
                         "No deployed process has an activity " + String.join(" or ", ids) + ".",
                         "No new instance becomes overdue for " + event + ", and the look-up may find none.",
-                        didYouMean(ids.get(0), countable)
+                        didYouMean(ids.get(0), all(Activities::withoutEvent))
                                 + "If the activity was renamed, add its new id here and in the look-up.")
                 .until(FileKind.MODEL));
     }

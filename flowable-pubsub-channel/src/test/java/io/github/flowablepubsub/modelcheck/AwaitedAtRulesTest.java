@@ -41,6 +41,18 @@ class AwaitedAtRulesTest extends SharedShop {
     }
 
     @Test
+    void aWaitForARegistryEventIsNotSuggested() {
+        shop.deploy(
+                PAID,
+                channel("{'paid': 'awaitPayments'}"),
+                order("<receiveTask id='awaitPayment'>" + receives("paid", BY_ORDER) + "</receiveTask>"));
+
+        assertThat(shop.findings().toString())
+                .contains("No deployed process has an activity awaitPayments.")
+                .doesNotContain("Did you mean");
+    }
+
+    @Test
     void aRenameInOneOfTwoProcessesIsAHint() {
         shop.deploy(
                 PAID,
