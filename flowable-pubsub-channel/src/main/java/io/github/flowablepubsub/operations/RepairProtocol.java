@@ -102,6 +102,17 @@ final class RepairProtocol {
      * @param committed reports the change, before the relay is notified of it
      */
     RepairResult run(Seen seen, Duration timeout, boolean inLane, Work work, Consumer<Changed> committed) {
+        return runReportingFailure(seen, timeout, inLane, work, committed, failure -> {});
+    }
+
+    /** Does what {@link #run} does, and passes on the failure that ends the last try. A refusal is no failure. */
+    RepairResult runReportingFailure(
+            Seen seen,
+            Duration timeout,
+            boolean inLane,
+            Work work,
+            Consumer<Changed> committed,
+            Consumer<Throwable> onFailure) {
         long deadline = System.nanoTime() + timeout.toNanos();
         int tries = 0;
         int races = 0;
@@ -126,6 +137,7 @@ final class RepairProtocol {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
                 if (!classifier.isWorthAnotherTry(failure, false) || ++races == LostRaces.MAX_TRIES) {
+                    onFailure.accept(failure);
                     return failed(seen, failure);
                 }
             }
@@ -255,6 +267,6 @@ final class RepairProtocol {
         return new Refused(
                 seen.id(),
                 "The process failed, and everything was rolled back: " + Causes.names(failure)
-                        + ". Fix it; the whole failure is logged at DEBUG by " + log.getName());
+                        + ". Fix it; the log has its stack frames, and the whole failure at DEBUG of " + log.getName());
     }
 }

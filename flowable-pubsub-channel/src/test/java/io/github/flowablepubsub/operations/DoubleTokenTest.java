@@ -15,6 +15,7 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.ChannelCleanup;
 import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -401,7 +402,13 @@ class DoubleTokenTest {
         assertThat(service.get(parked.id()).orElseThrow().state()).isEqualTo(MessageState.PARKED);
 
         deliver(parked);
-        assertEachWaitIsRefused(order, "the token stays");
+        try (LogLines log = new LogLines()) {
+            assertEachWaitIsRefused(order, "the token stays");
+            assertThat(log.all()).anySatisfy(line -> assertThat(line)
+                    .startsWith("WARN Token not removed")
+                    .contains("\n\tat " + DoubleTokenTest.class.getName())
+                    .doesNotContain("billing is down"));
+        }
         beforeBooking.remove(order.key());
         removeDoubles(order);
         assertBilledOnceAndEnded(order);

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
@@ -20,6 +21,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.runtime.Execution;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -64,6 +66,11 @@ class ReceiverChoiceTest {
                         .formatted(Models.MESSAGE);
         lab.node.deployEvents(
                 Map.of("plain.channel", Models.channel("plain", "plain-sub", "{}", Lab.FIXED, correlation)));
+    }
+
+    @BeforeEach
+    void breakTheStep() {
+        broken.set(true);
     }
 
     @AfterAll
@@ -193,6 +200,25 @@ class ReceiverChoiceTest {
         assertThat(service().deliver(seen, chosen, "erika")).isInstanceOf(Done.class);
         isDone(seen);
         assertThat(lab.tasks(chosen)).isEqualTo(1);
+    }
+
+    @Test
+    void aFailedManualDeliveryLogsItsFramesButNoPayload() {
+        String chosen = lab.startOrder("steps", "c8");
+        lab.startOrder("steps", "c8");
+        Seen seen = ambiguous("step", "c8");
+
+        try (LogLines log = new LogLines()) {
+            service().deliver(seen, chosen, "erika");
+
+            assertThat(log.all())
+                    .filteredOn(line -> line.startsWith("WARN") && line.contains("not delivered"))
+                    .singleElement()
+                    .asString()
+                    .contains("row " + seen.id(), chosen, "java.lang.IllegalStateException")
+                    .contains("\n\tat " + ReceiverChoiceTest.class.getName())
+                    .doesNotContain("Secret");
+        }
     }
 
     @Test
