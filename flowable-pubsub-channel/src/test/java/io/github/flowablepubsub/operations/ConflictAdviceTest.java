@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.engine.delegate.JavaDelegate;
@@ -646,10 +647,10 @@ class ConflictAdviceTest {
         leave(entry, MessageState.PARKED);
         long real = publish(PAYMENTS, order, "real", "WAITING");
 
-        assertThat(inbox.diagnose(real).orElseThrow().nextStep())
+        assertThat(adviceAfterEntry(real))
                 .contains(
-                        "neither was delivered, first discard the entered message",
-                        "edit this one if it is wrong",
+                        "Entered row " + entry + " is undelivered. If this is the same event, discard that row.",
+                        "edit this message if it is wrong",
                         "Its time to live ends");
         leave(entry, MessageState.DISCARDED);
         byte[] corrected = body(order, "corrected").getBytes(UTF_8);
@@ -661,6 +662,50 @@ class ConflictAdviceTest {
         lab.inbox.messageInState(message(real).messageId(), "DONE");
 
         assertThat(bookings).containsExactly(order);
+    }
+
+    @ParameterizedTest
+    @MethodSource("channels")
+    void aMessageThatWaitsAfterItsDeliveredEntryIsDiscarded(ChannelId channel) {
+        long entry = enterWithGuessedReference(channel, MessageState.DONE);
+        long real = publish(channel, order, "real", "WAITING");
+
+        assertThat(adviceAfterEntry(real))
+                .startsWith("Entered row " + entry + " was delivered. If this is the same event"
+                        + (channel.equals(BROADCASTS) ? " and no other listener needs it" : "")
+                        + ", discard this message. Otherwise leave it waiting.");
+        remove(entry);
+        assertThat(adviceAfterEntry(real))
+                .contains("no longer in the inbox", "your own systems", "discard this message");
+        leave(real, MessageState.DISCARDED);
+        startReceivers(channel, order);
+
+        assertThat(notes).containsExactly("entered");
+    }
+
+    @Test
+    void anExpiredInstalmentIsRetriedAfterADeliveredEntry() {
+        enterWithGuessedReference(PAYMENTS, MessageState.DONE);
+        long instalment = publishExpired("instalment");
+
+        assertThat(adviceAfterEntry(instalment)).endsWith("Otherwise retry it once its instance waits.");
+        start("billing", order);
+        retry(instalment);
+
+        assertBooked(PAYMENTS, "entered", "instalment");
+    }
+
+    @Test
+    void anExpiredMessageReplacesItsUndeliveredEntry() {
+        long entry = enterWithGuessedReference(PAYMENTS, MessageState.PARKED);
+        long real = publishExpired("real");
+
+        assertThat(adviceAfterEntry(real)).contains("discard that row. Once that has succeeded, retry this message");
+        leave(entry, MessageState.DISCARDED);
+        start("billing", order);
+        retry(real);
+
+        assertBooked(PAYMENTS, "real");
     }
 
     @ParameterizedTest
@@ -831,6 +876,37 @@ class ConflictAdviceTest {
         if (inbox.pauses().isEmpty()) {
             awaitDelivery(row);
         }
+    }
+
+    /** Enters a message that deduplication can't link to the real one, and ends its instance. */
+    private long enterWithGuessedReference(ChannelId channel, MessageState state) {
+        String instance = start(channel.equals(BROADCASTS) ? "listening" : "billing", order);
+        String real = reference;
+        reference = "guessed-" + real;
+        AtomicLong entry = new AtomicLong();
+        if (state == MessageState.DONE) {
+            entry.set(enter(channel, instance, "DONE"));
+        } else {
+            whilePaused(channel, () -> entry.set(leave(enter(channel, instance, "OPEN"), state)));
+        }
+        reference = real;
+        lab.node.engine.getRuntimeService().deleteProcessInstance(instance, "ended");
+        return entry.get();
+    }
+
+    private long publishExpired(String note) {
+        long row = publish(PAYMENTS, order, note, "WAITING");
+        // Ageing the row is not enough: each resume of the channel restarts the time to live.
+        String park = "update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where STATE_ = 'WAITING' and ID_ = " + row;
+        Lab.eventually("parked", () -> lab.inbox.sql(park) == 1);
+        return row;
+    }
+
+    private String adviceAfterEntry(long row) {
+        String advice = inbox.diagnose(row).orElseThrow().nextStep();
+        assertThat(Splitter.on(' ').split(advice)).as("the advice's words").hasSizeLessThanOrEqualTo(40);
+        assertThat(advice).as("the page has no such button").doesNotContainIgnoringCase("keep");
+        return advice;
     }
 
     private String jobReport(long row) {
