@@ -209,6 +209,11 @@ class ConflictPageTest extends ConsoleFixture {
         open(corrected, "instalments");
         pressKeep(corrected);
 
+        assertThat(texts("dialog .copies > *"))
+                .satisfiesExactlyInAnyOrder(
+                        card -> assertThat(card).contains("Row " + corrected, "will be kept", "09:40"),
+                        card -> assertThat(card).contains("Row " + mistyped, "09:14"),
+                        card -> assertThat(card).contains("Row " + instalment, "11:00"));
         answer(instalment, "Separate event: leave it");
         assertThat(texts("dialog select:invalid")).hasSize(1);
         answer(mistyped, "Separate event: leave it");
