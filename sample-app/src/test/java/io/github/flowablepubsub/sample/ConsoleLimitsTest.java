@@ -168,6 +168,18 @@ class ConsoleLimitsTest extends ConsoleFixture {
     }
 
     @Test
+    void failedSendsDoNotLinkToAListWithPendingOnes() throws IOException {
+        startOrders(2, SEND);
+        deadLetterAllJobs();
+        runtime.startProcessInstanceByKey("order", Map.of("id", "pending"));
+
+        show("/", "Unsent: Out of retries");
+        database.update("delete from ACT_RU_JOB");
+
+        assertThat(texts(".problems a[aria-label*=Unsent]")).isEmpty();
+    }
+
+    @Test
     void unsentEventsThatAreNotListedAreCounted() throws IOException {
         startOrders(201, SEND);
         deadLetterAllJobs();

@@ -2,7 +2,7 @@
 import { get, query, session } from "./api.js";
 import { nameOf, resumeButton } from "./channels.js";
 import { address } from "./filter.js";
-import { showMembers } from "./groups.js";
+import { exactList, showMembers } from "./groups.js";
 import { keyText } from "./keys.js";
 import { advise, code, count, el, isFailing } from "./page.js";
 
@@ -63,14 +63,14 @@ export function backlogProblems(groups, { pauses, stuckDeliveries }) {
     return {
       severity: "STALLED",
       count: total(queued),
-      href,
+      href: exactList(total(queued), filter, groups),
       name: `Backlog of channel ${name}`,
       what: "Backlog",
       cause: pause ? "The channel is paused." : causeOf(open),
       where: [name],
       since: new Date(oldest).toISOString(),
       details: async () => [el("p", { class: "quiet small" }, "All open messages, newest first:"), showMembers((await get(query({ ...filter, newest: true, limit: UNFOLDED }))).messages, total(open))],
-      action: pause && session.mayPause ? advise(resumeButton(pause)) : el("a", { href }, "Show the messages"),
+      action: pause && session.mayPause ? advise(resumeButton(pause)) : el("a", { href }, "Show all open messages"),
     };
   });
 }
