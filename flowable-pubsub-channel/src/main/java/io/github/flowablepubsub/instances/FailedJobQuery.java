@@ -4,6 +4,7 @@ import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,12 +22,16 @@ final class FailedJobQuery {
     /** Returns the failed jobs, dead-lettered ones first. A null argument does not restrict the result. */
     List<FailedJob> find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
         List<ProgressMapper.FailedJobRow> rows = mapper.failedJobs(instances, WaitQuery.hasCases(), job, limit);
-        Map<String, RootCause> causes = RootCause.read(
-                mapper,
-                rows.stream()
-                        .map(ProgressMapper.FailedJobRow::stackTraceId)
-                        .filter(Objects::nonNull)
-                        .toList());
+        List<String> stackTraces = rows.stream()
+                .map(ProgressMapper.FailedJobRow::stackTraceId)
+                .filter(Objects::nonNull)
+                .toList();
+        Map<String, RootCause> causes = new HashMap<>();
+        Map<String, @Nullable String> frames = new HashMap<>();
+        RootCause.load(mapper, stackTraces, (id, text) -> {
+            causes.put(id, RootCause.parse(text));
+            frames.put(id, PrintedFrames.select(text));
+        });
         return rows.stream()
                 .map(row -> {
                     FailedJob.State state = FailedJob.State.valueOf(row.state());
@@ -40,7 +45,8 @@ final class FailedJobQuery {
                             state == FailedJob.State.FAILING ? row.due() : null,
                             cause.exception(),
                             row.error(),
-                            cause.message());
+                            cause.message(),
+                            frames.get(row.stackTraceId()));
                 })
                 .toList();
     }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,14 +51,19 @@ record RootCause(@Nullable String exception, @Nullable String message) {
     /** Loads the stack traces with the given ids, and returns the root cause of each by stack trace id. */
     static Map<String, RootCause> read(ProgressMapper mapper, Collection<String> stackTraces) {
         Map<String, RootCause> causes = new HashMap<>();
+        load(mapper, stackTraces, (id, text) -> causes.put(id, parse(text)));
+        return causes;
+    }
+
+    /** Passes the id and the text of each stack trace to the reader, without holding all texts at once. */
+    static void load(ProgressMapper mapper, Collection<String> stackTraces, BiConsumer<String, String> reader) {
         for (List<String> ids : Iterables.partition(stackTraces, TRACES_PER_QUERY)) {
             for (ProgressMapper.StackTrace trace : mapper.stackTraces(ids)) {
                 if (trace.bytes() != null) {
-                    causes.put(trace.id(), parse(new String(trace.bytes(), StandardCharsets.UTF_8)));
+                    reader.accept(trace.id(), new String(trace.bytes(), StandardCharsets.UTF_8));
                 }
             }
         }
-        return causes;
     }
 
     /**

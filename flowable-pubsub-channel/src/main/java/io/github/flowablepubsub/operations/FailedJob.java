@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param error the exception's message, which may quote the instance's data; null if it has none
  * @param cause the message of the innermost exception with a message, which may quote the instance's data too; null if
  *     there is none
+ * @param frames the top stack frames of the root cause, one per line. They are parsed from text, so they may quote the
+ *     instance's data too. Null if there are none, and outside a {@link Timeline}
  */
 public record FailedJob(
         String job,
@@ -24,7 +26,22 @@ public record FailedJob(
         @Nullable Instant nextAttempt,
         @Nullable String exception,
         @Nullable String error,
-        @Nullable String cause) {
+        @Nullable String cause,
+        @Nullable String frames) {
+
+    /** Creates a failed job without frames. */
+    public FailedJob(
+            String job,
+            State state,
+            String instance,
+            @Nullable String activity,
+            @Nullable String activityName,
+            @Nullable Instant nextAttempt,
+            @Nullable String exception,
+            @Nullable String error,
+            @Nullable String cause) {
+        this(job, state, instance, activity, activityName, nextAttempt, exception, error, cause, null);
+    }
 
     /** Creates a failed job that uses the {@code error} text as its {@code cause} too. */
     public FailedJob(

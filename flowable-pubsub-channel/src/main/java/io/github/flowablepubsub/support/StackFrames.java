@@ -4,7 +4,6 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Shortens a failure's stack trace to the frames that a developer needs: where the root cause was thrown, and the
- * application's code that led there. Frames never quote a payload, so every operator may read them.
+ * application's code that led there. A {@code Throwable}'s frames never quote a payload, so every operator may read them.
  */
 @Internal
 public final class StackFrames {
@@ -42,17 +41,20 @@ public final class StackFrames {
 
     private int rethrownAt = -1;
 
-    private StackFrames(Throwable failure) {
-        Throwable root = Causes.root(failure);
-        frames.addAll(List.of(root.getStackTrace()));
+    /** The class name and the frames of one exception. */
+    public record Thrown(String type, List<StackTraceElement> frames) {
+
+        private static Thrown of(Throwable failure) {
+            return new Thrown(failure.getClass().getName(), List.of(failure.getStackTrace()));
+        }
+    }
+
+    private StackFrames(Thrown root, Stream<Thrown> innermostFirst) {
+        frames.addAll(root.frames());
         if (!passesEngine(root)) {
             // The root cause comes from another thread, so the application's line is in the exception of the thread
             // that waited. Reactor attaches that one as a suppressed exception.
-            Lists.reverse(Causes.chain(failure)).stream()
-                    .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
-                    .filter(StackFrames::passesEngine)
-                    .findFirst()
-                    .ifPresent(this::continueWith);
+            innermostFirst.filter(StackFrames::passesEngine).findFirst().ifPresent(this::continueWith);
         }
     }
 
@@ -67,16 +69,33 @@ public final class StackFrames {
      */
     public static String of(Throwable failure, int maxLength) {
         try {
-            return new StackFrames(failure).fitting(maxLength);
+            Stream<Thrown> innermostFirst = Lists.reverse(Causes.chain(failure)).stream()
+                    .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
+                    .map(Thrown::of);
+            return new StackFrames(Thrown.of(Causes.root(failure)), innermostFirst).fitting(maxLength);
         } catch (RuntimeException e) {
             return ""; // an exception may override getStackTrace, as a mock does, and must still be recorded
         }
     }
 
-    private void continueWith(Throwable wrapper) {
-        rethrown = "\n\tRethrown as " + wrapper.getClass().getName();
+    /**
+     * Returns the frames of a failure that is known only from its printed stack trace.
+     *
+     * @param innermostFirst the root cause and its wrappers, each followed by the exceptions that it has suppressed
+     */
+    public static String of(List<Thrown> innermostFirst) {
+        return new StackFrames(innermostFirst.get(0), innermostFirst.stream()).fitting(MAX_LENGTH);
+    }
+
+    /** Returns frames as the console shows them: without the tabs and the first line break. */
+    public static String unindented(String frames) {
+        return frames.replace("\n\t", "\n").strip();
+    }
+
+    private void continueWith(Thrown wrapper) {
+        rethrown = "\n\tRethrown as " + wrapper.type();
         rethrownAt = frames.size();
-        frames.addAll(List.of(wrapper.getStackTrace()));
+        frames.addAll(wrapper.frames());
     }
 
     private String fitting(int maxLength) {
@@ -166,8 +185,8 @@ public final class StackFrames {
         return frames == 0 ? "" : "\n\t... " + frames + " more";
     }
 
-    private static boolean passesEngine(Throwable failure) {
-        return Arrays.stream(failure.getStackTrace()).anyMatch(StackFrames::isEngine);
+    private static boolean passesEngine(Thrown failure) {
+        return failure.frames().stream().anyMatch(StackFrames::isEngine);
     }
 
     private static boolean isEngine(StackTraceElement frame) {

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.support.StackFrames;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -133,7 +134,7 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
         }
         ErrorText error = ErrorText.parse(message.reason(), message.error());
         boolean hidden = !views.showPayload() && !error.details().isEmpty();
-        String frames = error.frames().replace("\n\t", "\n").strip();
+        String frames = StackFrames.unindented(error.frames());
         return new LastError(
                 error.summary(), hidden ? null : InboxViews.text(error.details()), hidden, InboxViews.text(frames));
     }

@@ -2,7 +2,7 @@
 import { change, confirmChange, mainButton, report } from "./actions.js";
 import { get, query, session } from "./api.js";
 import { runInSteps } from "./bulk.js";
-import { advise, code, count, el, errorText, exceptionName, fill, orderLink, time } from "./page.js";
+import { advise, code, count, el, errorText, exceptionName, fill, orderLink, stackFrames, time } from "./page.js";
 import { bulkButton, showProblems } from "./problems.js";
 
 const STATES = { DEAD_LETTERED: "Dead-lettered", FAILING: "Failing", RETRYING: "Being retried", SUSPENDED: "Suspended" };
@@ -13,7 +13,7 @@ const LISTED = 50;
  * @param {Order} order
  */
 export function showFailedJobs(jobs, order) {
-  return jobs.length > 0 && [el("h3", {}, "Failed jobs"), el("ul", { class: "cards" }, jobs.map((job) => showJob(job, order.link(job.instance))))];
+  return jobs.length > 0 && [el("h3", {}, "Failed jobs"), el("ul", { class: "cards" }, jobs.map((job, index) => showJob(job, order.link(job.instance), index === 0)))];
 }
 
 /** @param {FailedJob} job */
@@ -42,8 +42,9 @@ function showCause({ error, cause = error, exception }) {
 /**
  * @param {FailedJob} job
  * @param {Content} instance
+ * @param {boolean} open whether its frames are unfolded
  */
-function showJob(job, instance) {
+function showJob(job, instance, open) {
   const retry = retryButton(job);
   return el(
     "li",
@@ -53,6 +54,7 @@ function showJob(job, instance) {
     job.nextAttempt && el("p", { class: "quiet" }, "Next attempt at ", time(job.nextAttempt)),
     job.state === "SUSPENDED" && el("p", { class: "quiet" }, "Activate the instance before you retry its job."),
     showCause(job),
+    job.frames && el("details", { open }, el("summary", {}, "Stack trace"), stackFrames(job.frames)),
   );
 }
 

@@ -224,6 +224,11 @@ export function orderLink(search, label = search) {
   return el("a", { href: "#/search?q=" + encodeURIComponent(search) }, keyText(label));
 }
 
+/** @param {string} frames */
+export function stackFrames(frames) {
+  return el("pre", { class: "frames", tabindex: 0, role: "group", "aria-label": "Stack trace" }, frames);
+}
+
 /** @param {unknown} error */
 export function errorText(error) {
   return error instanceof Error ? error.message : String(error);

@@ -20,7 +20,8 @@ class InstanceResourceTest {
                 null,
                 "java.lang.NumberFormatException",
                 "Wrapper of DE89",
-                "For input string: DE89 3704");
+                "For input string: DE89 3704",
+                "at imitated.DE89(3704)");
         Timeline timeline = new Timeline(List.of(), List.of(), List.of(), List.of(), List.of(), true, List.of(job));
 
         assertThat(Responses.fields(new InstanceResource(null, false).shown(timeline))
