@@ -677,7 +677,9 @@
                 <include>**/operations/FailedJob.java</include>
                 <include>**/operations/FailedJobs.java</include>
                 <include>**/operations/FailedMessages.java</include>
+                <include>**/operations/LateJobs.java</include>
                 <include>**/operations/MessageDraft.java</include>
+                <include>**/operations/PendingJob.java</include>
                 <include>**/operations/Progress.java</include>
                 <include>**/operations/EditPreview.java</include>
                 <include>**/operations/InboxBulk.java</include>

@@ -50,6 +50,18 @@ tests:
         exp_samples:
           - { labels: '{channel="backlog"}', value: 1 }
 
+  - name: a late job alerts once for all nodes, and a step of 25 minutes does not
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_jobs_pending_age_seconds{job="stuck", instance="a"}', values: "0+60x60" }
+      - { series: 'flowable_pubsub_jobs_pending_age_seconds{job="stuck", instance="b"}', values: "0+60x60" }
+      - { series: 'flowable_pubsub_jobs_pending_age_seconds{job="slow", instance="a"}', values: "1500x60" }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobBacklog", alertstate="firing"})
+        eval_time: 32m
+        exp_samples:
+          - { labels: '{job="stuck"}', value: 1 }
+
   - name: a dead-lettered job alerts once for all nodes, and a failing one does not
     interval: 1m
     input_series:

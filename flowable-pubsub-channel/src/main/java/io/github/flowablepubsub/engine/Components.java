@@ -174,7 +174,8 @@ final class Components {
                 InstantSource.system());
         MessageEditor editor =
                 new MessageEditor(channels, reader, delivery.correlator().queries(), store);
-        EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels);
+        monitor = new InstanceMonitor(transactions, channels, events);
+        EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels, monitor);
         inbox = new PubSubInboxService(
                 transactions,
                 channels,
@@ -193,7 +194,6 @@ final class Components {
                 instances,
                 relay::awaitedInstance,
                 modelCheck);
-        monitor = new InstanceMonitor(transactions, channels, events);
         table = new TableState(transactions, inbox::inboundChannels, TableState.PERIOD, scheduler);
     }
 

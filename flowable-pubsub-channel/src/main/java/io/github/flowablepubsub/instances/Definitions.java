@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.base.Strings;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
+import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,12 +22,17 @@ final class Definitions {
     static Map<String, String> names(InboxSession session, Collection<String> definitions) {
         Map<String, String> names = new HashMap<>();
         definitions.forEach(id -> names.put(id, id));
-        if (!definitions.isEmpty()) {
-            session.progress()
-                    .definitions(definitions, WaitQuery.hasCases())
-                    .forEach(row -> names.put(row.id(), row.name()));
-        }
+        rows(session, definitions).forEach((id, row) -> names.put(id, row.name()));
         return names;
+    }
+
+    /** Returns the process and case definitions by id, without deleted ones. */
+    static Map<String, DefinitionRow> rows(InboxSession session, Collection<String> definitions) {
+        Map<String, DefinitionRow> rows = new HashMap<>();
+        if (!definitions.isEmpty()) {
+            session.progress().definitions(definitions, WaitQuery.hasCases()).forEach(row -> rows.put(row.id(), row));
+        }
+        return rows;
     }
 
     /** Returns a definition's process; empty for a case, and for a deleted definition whose history was kept. */
@@ -40,6 +48,14 @@ final class Definitions {
 
     Optional<FlowElement> element(String definition, String id) {
         return process(definition).map(process -> process.getFlowElement(id, true));
+    }
+
+    /** Returns the name of the jobs' activity or plan item; null if it has none. */
+    @Nullable
+    String activityName(JobPlace place) {
+        return process(place.definition()).isPresent()
+                ? activityName(place.definition(), place.activity())
+                : Strings.emptyToNull(place.activityName());
     }
 
     /** Returns an activity's name in the model; null if it has none. */

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceQueries;
+import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.SuspendedInstances;
@@ -31,11 +32,13 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
+    private final InstanceMonitor monitor;
     private final RootCauseCache causes = new RootCauseCache();
 
-    public EngineInstanceQueries(InboxTransactions transactions, ChannelRegistry channels) {
+    public EngineInstanceQueries(InboxTransactions transactions, ChannelRegistry channels, InstanceMonitor monitor) {
         this.transactions = transactions;
         this.channels = channels;
+        this.monitor = monitor;
     }
 
     @Override
@@ -113,6 +116,14 @@ public final class EngineInstanceQueries implements InstanceQueries {
     }
 
     @Override
+    public LateJobs lateJobs(int limit) {
+        return transactions.call(session -> {
+            List<PendingJobQuery.Found> pending = monitor.pendingJobs(session).find(null, LateJobs.MAX_COUNTED);
+            return new LateJobGroups(session, channels, pending).largest(limit);
+        });
+    }
+
+    @Override
     public SuspendedInstances suspended(int limit) {
         return transactions.call(session -> SuspendedQuery.find(session, channels, limit));
     }
@@ -126,12 +137,30 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     @Override
     public Timeline search(String text) {
-        return transactions.call(session -> new TimelineSearch(session, channels).byText(text));
+        return transactions.call(
+                session -> withPendingJobs(session, new TimelineSearch(session, channels).byText(text)));
     }
 
     @Override
     public Timeline timeline(long row) {
-        return transactions.call(session -> new TimelineSearch(session, channels).byRow(row));
+        return transactions.call(session -> withPendingJobs(session, new TimelineSearch(session, channels).byRow(row)));
+    }
+
+    private Timeline withPendingJobs(InboxSession session, Timeline timeline) {
+        List<String> instances =
+                timeline.instances().stream().map(Timeline.Instance::id).toList();
+        return new Timeline(
+                timeline.entries(),
+                timeline.instances(),
+                timeline.waiting(),
+                timeline.unsent(),
+                timeline.suggestions(),
+                timeline.complete(),
+                timeline.failedJobs(),
+                timeline.moreSuggestions(),
+                monitor.pendingJobs(session).find(instances, TimelineSearch.MAX_ENTRIES).stream()
+                        .map(PendingJobQuery.Found::job)
+                        .toList());
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.HashMap;
@@ -36,6 +37,19 @@ final class PubSubProcesses {
     PubSubProcesses(ChannelRegistry channels, SendQuery sends) {
         this.channels = channels;
         this.sends = sends;
+    }
+
+    /** Returns by id the places whose jobs are monitored. Leaves out sends, which are reported separately. */
+    static Map<String, JobPlace> monitored(InboxSession session, ChannelRegistry channels, List<JobPlace> all) {
+        Map<String, JobPlace> places = new HashMap<>();
+        if (!all.isEmpty()) {
+            SendQuery sends = new SendQuery(session);
+            PubSubProcesses processes = new PubSubProcesses(channels, sends);
+            all.stream()
+                    .filter(place -> processes.include(place.definition(), place.root()) && !sends.lists(place))
+                    .forEach(place -> places.put(place.id(), place));
+        }
+        return places;
     }
 
     /**

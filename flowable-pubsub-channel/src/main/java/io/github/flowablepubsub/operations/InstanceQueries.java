@@ -82,6 +82,8 @@ public interface InstanceQueries {
 
     FailedJobs.Members failedJobsOf(String group, int limit);
 
+    LateJobs lateJobs(int limit);
+
     SuspendedInstances suspended(int limit);
 
     /**

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param failedJobs up to 200 failed jobs of these instances, dead-lettered jobs first, excluding the send jobs listed
  *     in {@code unsent}
  * @param moreSuggestions whether more keys begin with the search text than {@code suggestions} holds
+ * @param pendingJobs up to 200 pending jobs of these instances, oldest first
  */
 public record Timeline(
         List<Entry> entries,
@@ -28,7 +29,21 @@ public record Timeline(
         List<String> suggestions,
         boolean complete,
         List<FailedJob> failedJobs,
-        boolean moreSuggestions) {
+        boolean moreSuggestions,
+        List<PendingJob> pendingJobs) {
+
+    /** Creates a timeline without pending jobs. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete,
+            List<FailedJob> failedJobs,
+            boolean moreSuggestions) {
+        this(entries, instances, waiting, unsent, suggestions, complete, failedJobs, moreSuggestions, List.of());
+    }
 
     /** Creates a timeline whose suggestions are complete. */
     public Timeline(

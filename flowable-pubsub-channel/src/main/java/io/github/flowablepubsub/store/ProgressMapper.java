@@ -138,7 +138,7 @@ public interface ProgressMapper {
     List<StackTrace> stackTraces(Collection<String> ids);
 
     /**
-     * The failed jobs of one type at one activity of a process or case definition.
+     * The failed or pending jobs of one type at one activity of a process or case definition.
      *
      * @param root the definition of the instance's caller; null if it has none. If processes call each other, this is
      *     the process at the top of the call chain
@@ -183,6 +183,33 @@ public interface ProgressMapper {
      * first.
      */
     List<PlacedJob> failedJobsAt(Collection<String> places, boolean cases, int limit);
+
+    /**
+     * Groups the jobs that are due and have not failed, as {@link #failedJobPlaces} does. Null stands for all instances.
+     */
+    List<JobPlace> pendingJobPlaces(@Nullable Collection<String> instances, Instant now, boolean cases);
+
+    /**
+     * A job that is due and has not failed. Its {@code place} is the id of a {@link JobPlace}.
+     *
+     * @param correlationId stays the same when Flowable replaces the job with a copy
+     * @param jobLock when the job's lock expires; null if it has none
+     * @param instanceLock when the instance's lock expires; null if it has none, or the job does not need it
+     */
+    record PendingJobRow(
+            String id,
+            String correlationId,
+            String place,
+            String instance,
+            @Nullable String businessKey,
+            Instant created,
+            @Nullable Instant due,
+            @Nullable Instant jobLock,
+            @Nullable Instant instanceLock) {}
+
+    /** Returns the oldest pending jobs in the groups with these ids. Null stands for all instances. */
+    List<PendingJobRow> pendingJobsAt(
+            Collection<String> places, @Nullable Collection<String> instances, Instant now, boolean cases, int limit);
 
     record SuspendedGroup(String id, String definition, @Nullable String root, Long instances) {}
 

@@ -122,7 +122,9 @@
     </sql>
 
     <!-- An exception without a message leaves only a stack trace. -->
-    <sql id="hasFailed">and (EXCEPTION_MSG_ is not null or EXCEPTION_STACK_ID_ is not null)</sql>
+    <sql id="failure">(EXCEPTION_MSG_ is not null or EXCEPTION_STACK_ID_ is not null)</sql>
+
+    <sql id="hasFailed">and <include refid="failure"/></sql>
 
     <sql id="failedJobTables">
         (
@@ -190,18 +192,21 @@
         cross join lateral (select * from ${prefix}ACT_RU_EXECUTION where ID_ = j.PROCESS_INSTANCE_ID_ limit 1) e
     </sql>
 
-    <sql id="allFailedJobs">
-        (select j.*, e.ID_ INSTANCE_, e.PROC_DEF_ID_ DEFINITION_, e.SUSPENSION_STATE_, e.BUSINESS_KEY_, <include refid="root"/>
-        from <include refid="failedJobTables"><property name="owner" value="ofProcesses"/></include>
+    <!-- The jobs of the fragment "tables", each with its process or case instance. -->
+    <sql id="placedJobs">
+        (select j.*, e.ID_ INSTANCE_, e.PROC_DEF_ID_ DEFINITION_, e.SUSPENSION_STATE_, e.BUSINESS_KEY_, e.LOCK_TIME_, <include refid="root"/>
+        from <include refid="${tables}"><property name="owner" value="ofProcesses"/></include>
         <include refid="instanceOfJob"/>
         <if test="cases">
-            union all select j.*, c.ID_, c.CASE_DEF_ID_, 1, c.BUSINESS_KEY_, coalesce(
+            union all select j.*, c.ID_, c.CASE_DEF_ID_, 1, c.BUSINESS_KEY_, c.LOCK_TIME_, coalesce(
                 (select p.CASE_DEF_ID_ from ${prefix}ACT_CMMN_RU_CASE_INST p where p.ID_ = c.PARENT_ID_),
                 (select x.PROC_DEF_ID_ from ${prefix}ACT_RU_EXECUTION x where x.ID_ = c.CALLBACK_ID_))
-            from <include refid="failedJobTables"><property name="owner" value="ofCases"/></include>
+            from <include refid="${tables}"><property name="owner" value="ofCases"/></include>
             join ${prefix}ACT_CMMN_RU_CASE_INST c on c.ID_ = j.SCOPE_ID_
         </if>) f
     </sql>
+
+    <sql id="allFailedJobs"><include refid="placedJobs"><property name="tables" value="failedJobTables"/></include></sql>
 
     <sql id="jobPlace">concat(DEFINITION_, '|', coalesce(ROOT_, ''), '|', coalesce(ELEMENT_ID_, ''), '|', coalesce(HANDLER_TYPE_, ''))</sql>
 
@@ -218,6 +223,46 @@
         from <include refid="allFailedJobs"/> left join ${prefix}ACT_GE_BYTEARRAY b on b.ID_ = f.EXCEPTION_STACK_ID_
         where <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by STATE_, CREATE_TIME_, f.ID_ limit #{limit}
+    </select>
+
+    <sql id="pendingJobTable">
+        select ID_, coalesce(CORRELATION_ID_, ID_) CORRELATION_, PROCESS_INSTANCE_ID_, SCOPE_ID_, HANDLER_TYPE_, ELEMENT_ID_, ELEMENT_NAME_,
+            coalesce(CREATE_TIME_, DUEDATE_) CREATED_, DUEDATE_, LOCK_EXP_TIME_, ${exclusive} NEEDS_INSTANCE_
+        from ${prefix}${jobs} where <include refid="${owner}"/> and not <include refid="failure"/>
+        <if test="instances != null">
+            and (PROCESS_INSTANCE_ID_ in <include refid="instances"/> <if test="cases">or SCOPE_ID_ in <include refid="instances"/></if>)
+        </if>
+    </sql>
+
+    <!--
+        Suspended, external workers' and history jobs have tables of their own. An executor moves a due timer to ACT_RU_JOB
+        whether or not its instance is locked.
+    -->
+    <sql id="pendingJobTables">
+        (
+            <include refid="pendingJobTable"><property name="jobs" value="ACT_RU_JOB"/><property name="exclusive" value="EXCLUSIVE_"/></include>
+            union all <include refid="pendingJobTable"><property name="jobs" value="ACT_RU_TIMER_JOB"/><property name="exclusive" value="false"/></include>
+                and DUEDATE_ &lt;= #{now}) j
+    </sql>
+
+    <sql id="allPendingJobs">
+        <include refid="placedJobs"><property name="tables" value="pendingJobTables"/></include>
+        where CREATED_ is not null and coalesce(SUSPENSION_STATE_, 1) != 2
+    </sql>
+
+    <select id="pendingJobPlaces" resultType="io.github.flowablepubsub.store.ProgressMapper$JobPlace" flushCache="true">
+        select <include refid="jobPlace"/> PLACE_, DEFINITION_, ROOT_, ELEMENT_ID_, max(ELEMENT_NAME_) LABEL_, HANDLER_TYPE_,
+            count(*) JOBS_, 0 DEAD_LETTERED_
+        from <include refid="allPendingJobs"/>
+        group by DEFINITION_, ROOT_, ELEMENT_ID_, HANDLER_TYPE_
+    </select>
+
+    <select id="pendingJobsAt" resultType="io.github.flowablepubsub.store.ProgressMapper$PendingJobRow" flushCache="true">
+        select ID_, CORRELATION_, <include refid="jobPlace"/> PLACE_, INSTANCE_, BUSINESS_KEY_, CREATED_, DUEDATE_, LOCK_EXP_TIME_,
+            case when NEEDS_INSTANCE_ is true then LOCK_TIME_ end INSTANCE_LOCK_
+        from <include refid="allPendingJobs"/>
+            and <include refid="jobPlace"/> in <foreach collection="places" item="v" open="(" separator="," close=")">#{v}</foreach>
+        order by greatest(CREATED_, coalesce(DUEDATE_, CREATED_)), ID_ limit #{limit}
     </select>
 
     <sql id="suspendedInstances">

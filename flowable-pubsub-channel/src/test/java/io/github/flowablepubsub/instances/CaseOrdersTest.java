@@ -10,6 +10,8 @@ import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.operations.LateJobs;
+import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import java.time.Duration;
@@ -140,6 +142,28 @@ class CaseOrdersTest {
                     .isEqualTo(3);
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> inbox.failedJobs(10).counts().equals(new FailedJobs.Counts(3, 1)));
+        }
+    }
+
+    @Test
+    void aLockedCaseReportsItsLateJob() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            deployCasesThatPick(lab);
+            String instance = lab.startCase("receives", "A-1");
+            lab.startCase("unrelated", "A-2");
+            lab.inbox.sql("update ACT_RU_JOB set CREATE_TIME_ = '2020-01-01 00:00:00', EXCLUSIVE_ = true");
+            lab.inbox.sql("update ACT_CMMN_RU_CASE_INST set LOCK_TIME_ = '2100-01-01 00:00:00'");
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+            await().until(() -> !inbox.inboundChannels().isEmpty());
+
+            List<PendingJob> pending = inbox.search(instance).pendingJobs();
+
+            assertThat(pending)
+                    .extracting(PendingJob::activityName, PendingJob::lock)
+                    .containsExactly(tuple("Pick it", PendingJob.Lock.INSTANCE));
+            assertThat(inbox.lateJobs(10).groups())
+                    .containsExactly(
+                            new LateJobs.Group("Case receives", "", 1, pending, Map.of(instance, "Order A-1")));
         }
     }
 

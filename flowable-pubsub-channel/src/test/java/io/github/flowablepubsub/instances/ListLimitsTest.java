@@ -14,6 +14,8 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.modelcheck.Shop;
 import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.operations.LateJobs;
+import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
@@ -143,6 +145,29 @@ class ListLimitsTest {
 
         assertThat(heard).hasValue(limit);
         assertThat(monitor.status().overdue()).containsEntry("orders", 1L);
+    }
+
+    @Test
+    @Tag("extended")
+    void theOldestOfTooManyLateJobsAreCounted() {
+        String instance = start("failing", "stalled");
+        String jobsOfInstance = "PROCESS_INSTANCE_ID_ = '" + instance + "'";
+        rows.copy(
+                "ACT_RU_JOB",
+                jobsOfInstance,
+                LateJobs.MAX_COUNTED + 1,
+                "CREATE_TIME_ = timestamp '2020-01-01 00:00:00'");
+        try {
+            LateJobs late = service.lateJobs(1);
+
+            assertThat(late.complete()).isFalse();
+            assertThat(late.groups().get(0).count()).isEqualTo(LateJobs.MAX_COUNTED);
+            assertThat(service.search(instance).pendingJobs())
+                    .hasSize(TimelineSearch.MAX_ENTRIES)
+                    .allMatch(PendingJob::late);
+        } finally {
+            shop.database.update("delete from ACT_RU_JOB where " + jobsOfInstance);
+        }
     }
 
     @Test

@@ -49,6 +49,9 @@ final class HistoryRun implements AutoCloseable {
         if (channels.stream().anyMatch(ChannelSpec::hasLookup)) {
             driver.observer.require(() -> WaitsInvariant.check(cluster));
         }
+        log.all().stream()
+                .filter(line -> line.contains("Job late"))
+                .forEach(line -> journal.report(Violation.ofCluster("warns of a healthy job: " + line)));
         if (journal.violations().isEmpty()) {
             cluster.undeployChannels();
             idle.checkUndeployed();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Gauges for overdue instances, unsent events, failed jobs and paused channels, read from this node's cached state. */
+/** Gauges for overdue instances, unsent events, jobs and paused channels, read from this node's cached state. */
 final class InstanceGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;
@@ -39,6 +39,13 @@ final class InstanceGauges {
                 .register(registry);
         failedJobs(registry, FailedJob.State.FAILING, FailedJobs.Counts::failing);
         failedJobs(registry, FailedJob.State.DEAD_LETTERED, FailedJobs.Counts::deadLettered);
+        Gauge.builder(
+                        "flowable.pubsub.jobs.pending.age",
+                        () -> runtime.instanceStatus().jobBacklog().age().toSeconds())
+                .description(
+                        "for how long the oldest job has been due without finishing, without failed jobs and sends")
+                .baseUnit("seconds")
+                .register(registry);
     }
 
     private void failedJobs(MeterRegistry registry, FailedJob.State state, ToLongFunction<FailedJobs.Counts> count) {

@@ -285,6 +285,7 @@ class StallAlertsTest {
             case "A send is not attempted" -> sendJob();
             case "Sends keep failing" -> fail(sendJob());
             case "A send is out of retries" -> jobs.moveJobToDeadLetterJob(sendJob());
+            case "A [job is due](#late-jobs), but does not finish" -> billingJob();
             case "Jobs keep failing" -> fail(billingJob());
             case "A job is out of retries" -> jobs.moveJobToDeadLetterJob(billingJob());
             case "An instance's message never comes" -> {

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Tests what the console shows and advises when an overdue message arrives, but the next process step fails because of
- * a typo in the model.
+ * a typo in the model, or never runs.
  */
 @Tag("extended")
 class FailedStepTest extends ConsoleFixture {
@@ -114,6 +115,60 @@ class FailedStepTest extends ConsoleFixture {
                 .contains("NullPointerException")
                 .doesNotContain("FailedStepTest.java");
         assertThat(show("/messages?state=OPEN", "I-9")).doesNotContain("FailedStepTest.java");
+    }
+
+    @Test
+    void aFailedJobShowsTheLineOfItsStep() throws IOException {
+        String instance =
+                begin(MODEL.replace("${typo}", "${broken}").replace("async=\"false\"", "async=\"true\""), "I-10");
+        server.publish("bank", "{\"id\": \"I-10\"}");
+        soon().until(() -> !inbox.search(instance).failedJobs().isEmpty());
+
+        search("I-10");
+
+        assertThat(texts("pre.frames"))
+                .singleElement()
+                .asString()
+                .containsPattern("^at \\S+\\(FailedStepTest\\.java:\\d+\\)");
+        browser.wholePictures("job-stack-trace");
+        engine.getRuntimeService().deleteProcessInstance(instance, "other tests count the failed jobs");
+    }
+
+    @Test
+    void theOverviewLeadsToALateJobAndItsLock() throws IOException {
+        var executor = engine.getProcessEngineConfiguration().getAsyncExecutor();
+        JdbcTemplate sql = app.getBean(JdbcTemplate.class);
+        String instance =
+                begin(MODEL.replace("${typo}", "${book}").replace("async=\"false\"", "async=\"true\""), "I-11");
+        executor.shutdown();
+        try {
+            server.publish("bank", "{\"id\": \"I-11\"}");
+            soon().until(() -> !inbox.search(instance).pendingJobs().isEmpty());
+            assertThat(search("I-11")).contains("No executor has taken the job.");
+            assertThat(texts(".diagnosis.problem")).isEmpty();
+            browser.wholePictures("pending-job");
+            assertThat(show("/", "Problems")).doesNotContain("Late job");
+
+            sql.update("update ACT_RU_JOB set CREATE_TIME_ = dateadd(minute, -40, CREATE_TIME_)");
+            show("/", "Late job");
+            browser.click(By.xpath("//button[.='Late job']"));
+            browser.textWith("No executor has taken the job");
+            browser.wholePictures("late-job-overview");
+            browser.click(By.linkText("I-11"));
+            assertThat(browser.textWith("The step “Book” has been due since")).contains("async executor is active");
+
+            sql.update("update ACT_RU_EXECUTION set LOCK_TIME_ = dateadd(minute, 20, now()) where ID_ = ?", instance);
+            assertThat(search("I-11")).contains("The instance is locked until").doesNotContain("No executor");
+            sql.update("update ACT_RU_JOB set LOCK_EXP_TIME_ = dateadd(minute, 20, now())");
+            assertThat(search("I-11"))
+                    .contains("The job is locked until", "may be running")
+                    .doesNotContain("instance is locked");
+            assertThat(texts(".diagnosis button")).isEmpty();
+            browser.wholePictures("late-job");
+        } finally {
+            engine.getRuntimeService().deleteProcessInstance(instance, "the test is over");
+            executor.start();
+        }
     }
 
     @Test

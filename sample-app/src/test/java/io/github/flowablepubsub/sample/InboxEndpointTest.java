@@ -414,6 +414,7 @@ class InboxEndpointTest {
                     "/orders/search?q=0&",
                     "/instances/suspended?",
                     "/jobs/failed?",
+                    "/jobs/late?",
                     "/sends/unsent?",
                     "/audit/entries?")) {
                 ok(app, route, null);

@@ -49,7 +49,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 timeline.suggestions(),
                 timeline.complete(),
                 timeline.failedJobs().stream().map(this::shown).toList(),
-                timeline.moreSuggestions());
+                timeline.moreSuggestions(),
+                timeline.pendingJobs());
     }
 
     Sends sends(int limit) {

@@ -8,6 +8,7 @@ import { findingProblems, showHints } from "./findings.js";
 import { messageProblems } from "./groups.js";
 import { jobProblems, showJobLimits } from "./jobs.js";
 import { byId, count, el, fill, isFailing, nodes, section } from "./page.js";
+import { lateJobProblems, showLateJobLimits } from "./pending.js";
 import { showProblems } from "./problems.js";
 import { refresh } from "./refresh.js";
 import { countUnsent, sendProblems, showOutbound } from "./sends.js";
@@ -17,18 +18,19 @@ import { overdueProblems, showNotCounted } from "./waiting.js";
 /** @typedef {Awaited<ReturnType<typeof loadState>>} State */
 
 async function loadState() {
-  /** @type {[Groups, MessageFailures, FailedJobs, Sends, Waits, Suspended, Findings, Channels]} */
-  const [messages, failures, jobs, sends, overdue, suspended, modelCheck, node] = await Promise.all([
+  /** @type {[Groups, MessageFailures, FailedJobs, LateJobs, Sends, Waits, Suspended, Findings, Channels]} */
+  const [messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node] = await Promise.all([
     get("/groups"),
     get("/messages/failed"),
     get("/jobs/failed?limit=20"),
+    get("/jobs/late?limit=20"),
     get("/sends/unsent?limit=50"),
     get("/instances/overdue?limit=200"),
     get("/instances/suspended?limit=10"),
     get("/findings"),
     get("/channels"),
   ]);
-  return { messages, failures, jobs, sends, overdue, suspended, modelCheck, node };
+  return { messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node };
 }
 
 /** @param {HTMLElement} view */
@@ -87,12 +89,13 @@ function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
 }
 
 /** @param {State} state */
-function showIncident({ messages, failures, jobs, sends, overdue, suspended, modelCheck, node }) {
+function showIncident({ messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node }) {
   const problems = [
     ...messageProblems(messages.groups, failures),
     ...stuckProblems(node),
     ...backlogProblems(messages.groups, node),
     ...jobProblems(jobs),
+    ...lateJobProblems(late),
     ...sendProblems(sends),
     ...overdueProblems(overdue),
     ...suspendedProblems(suspended),
@@ -104,6 +107,7 @@ function showIncident({ messages, failures, jobs, sends, overdue, suspended, mod
     problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, calm),
     showNotCounted(overdue),
     showJobLimits(jobs),
+    showLateJobLimits(late),
     !failures.complete && el("p", { class: "quiet" }, "Only the oldest 5,000 failed messages are grouped by cause. The rows without a cause count all of them."),
     !messages.complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
   ];

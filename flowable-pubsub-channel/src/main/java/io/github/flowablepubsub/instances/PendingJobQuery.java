@@ -1,0 +1,106 @@
+package io.github.flowablepubsub.instances;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.operations.PendingJob;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.ProgressMapper;
+import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
+import io.github.flowablepubsub.store.ProgressMapper.PendingJobRow;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the jobs that are due, and have neither finished nor failed, within a transaction. */
+final class PendingJobQuery {
+
+    private final InboxSession session;
+    private final ChannelRegistry channels;
+    private final Map<String, Instant> knownSince;
+    private final Definitions definitions = new Definitions();
+    private final Instant now = CommandContextUtil.getProcessEngineConfiguration()
+            .getClock()
+            .getCurrentTime()
+            .toInstant();
+
+    record Found(PendingJob job, Duration age, PendingJobRow row, String definition) {}
+
+    /**
+     * Creates a query.
+     *
+     * @param knownSince see {@link PendingJobMonitor#knownSince()}
+     */
+    PendingJobQuery(InboxSession session, ChannelRegistry channels, Map<String, Instant> knownSince) {
+        this.session = session;
+        this.channels = channels;
+        this.knownSince = knownSince;
+    }
+
+    /** Returns the pending jobs of these instances, or with null those of all instances, oldest first. */
+    List<Found> find(@Nullable Collection<String> instances, int limit) {
+        if (instances != null && instances.isEmpty()) {
+            return List.of();
+        }
+        ProgressMapper mapper = session.progress();
+        Map<String, JobPlace> places = PubSubProcesses.monitored(
+                session, channels, mapper.pendingJobPlaces(instances, now, WaitQuery.hasCases()));
+        if (places.isEmpty()) {
+            return List.of();
+        }
+        return mapper.pendingJobsAt(places.keySet(), instances, now, WaitQuery.hasCases(), limit).stream()
+                .map(row -> describe(row, Objects.requireNonNull(places.get(row.place()))))
+                .sorted(Comparator.comparing(Found::age).reversed())
+                .toList();
+    }
+
+    private Found describe(PendingJobRow row, JobPlace place) {
+        Instant since = dueSince(row);
+        Duration age = Comparators.max(Duration.between(since, now), Duration.ZERO);
+        PendingJob.Lock lock = lock(row);
+        PendingJob job = new PendingJob(
+                row.id(),
+                row.instance(),
+                place.activity(),
+                definitions.activityName(place),
+                Strings.nullToEmpty(place.handler()).endsWith("trigger-timer"),
+                since,
+                age.compareTo(PendingJob.LATE_AFTER) > 0,
+                lock,
+                switch (lock) {
+                    case JOB -> row.jobLock();
+                    case INSTANCE -> row.instanceLock();
+                    case NONE -> null;
+                });
+        return new Found(job, age, row, place.definition());
+    }
+
+    /**
+     * Returns the later of the creation time and the due date. A timer's date may precede its creation: a model can
+     * name a past date, and Flowable creates the timer anew when it activates a suspended instance.
+     */
+    private Instant dueSince(PendingJobRow row) {
+        Instant created = Comparators.min(row.created(), knownSince.getOrDefault(row.correlationId(), row.created()));
+        Instant due = row.due();
+        // Only a timer that was made executable ahead of its date has a due date in the future.
+        return due == null || due.isAfter(now) ? created : Comparators.max(created, due);
+    }
+
+    /** The job's own lock takes precedence, because a running exclusive job holds both locks. */
+    private PendingJob.Lock lock(PendingJobRow row) {
+        if (isHeld(row.jobLock())) {
+            return PendingJob.Lock.JOB;
+        }
+        return isHeld(row.instanceLock()) ? PendingJob.Lock.INSTANCE : PendingJob.Lock.NONE;
+    }
+
+    private boolean isHeld(@Nullable Instant lockedUntil) {
+        return lockedUntil != null && lockedUntil.isAfter(now);
+    }
+}
