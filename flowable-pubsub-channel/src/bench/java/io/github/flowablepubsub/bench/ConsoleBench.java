@@ -1,9 +1,13 @@
 package io.github.flowablepubsub.bench;
 
+import ch.qos.logback.classic.Level;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.events.EventPublisher;
+import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
@@ -54,7 +58,7 @@ final class ConsoleBench {
         try (Node node = start(db, "")) {
             ConsoleData.fill(db, instances, rows);
             String title = instances + " waiting instances, " + rows + " finished rows";
-            views = new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews();
+            views = new ConsoleBench(node.plugin.runtime().inbox(), db, title).measureViews(node);
         }
         return views.and(AwaitedAtBench.run(server, instances));
     }
@@ -74,13 +78,14 @@ final class ConsoleBench {
         return node;
     }
 
-    Report measureViews() throws SQLException {
+    Report measureViews(Node node) throws SQLException {
         try {
             measureOverview();
             measureWaits();
             measureMessages();
             measureAuditTrail();
             measureOrders();
+            measurePeriodicCheck(node);
             return report;
         } finally {
             connections.shutdown();
@@ -93,6 +98,7 @@ final class ConsoleBench {
                     () -> inbox.groups().groups().size(),
                     () -> inbox.failedMessages().groups().size(),
                     () -> inbox.failedJobs(20).counts().total(),
+                    () -> inbox.lateJobs(20).groupCount(),
                     () -> inbox.sends(50).unsent().size(),
                     () -> inbox.overdue(200).instanceCount(),
                     () -> inbox.suspended(10).count());
@@ -108,6 +114,17 @@ final class ConsoleBench {
         measure(
                 "jobs of a group",
                 () -> inbox.failedJobsOf(group, PAGE).retryable().size());
+    }
+
+    private void measurePeriodicCheck(Node node) {
+        EventPublisher events = new EventPublisher(List.of(), Measures.NONE);
+        InstanceMonitor monitor = new InstanceMonitor(node.transactions(), node.channels(), events);
+        Bench.quiet(InstanceMonitor.class.getPackageName(), Level.ERROR);
+        measure("periodic check", () -> {
+            monitor.check();
+            return monitor.status().jobBacklog().late();
+        });
+        events.close();
     }
 
     private void measureAuditTrail() throws SQLException {

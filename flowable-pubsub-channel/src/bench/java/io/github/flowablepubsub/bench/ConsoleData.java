@@ -121,11 +121,27 @@ final class ConsoleData {
             """
                     .formatted(TOKEN, INSTANCE);
 
+    private static final String FUTURE_TIMERS =
+            """
+            insert into ACT_RU_TIMER_JOB (ID_, REV_, TYPE_, HANDLER_TYPE_, EXECUTION_ID_, PROCESS_INSTANCE_ID_, PROC_DEF_ID_, ELEMENT_ID_, CREATE_TIME_, DUEDATE_)
+            select gen_random_uuid(), 1, 'timer', 'trigger-timer', %s, %s, d.ID_, 'reminder', now(), now() + (1 + random()) * interval '15 days'
+            from ACT_RE_PROCDEF d,
+            """
+                    .formatted(TOKEN, INSTANCE);
+
+    private static final String LATE_JOBS =
+            """
+            insert into ACT_RU_JOB (ID_, REV_, TYPE_, HANDLER_TYPE_, EXECUTION_ID_, PROCESS_INSTANCE_ID_, PROC_DEF_ID_, ELEMENT_ID_, EXCLUSIVE_, CREATE_TIME_)
+            select gen_random_uuid(), 1, 'message', 'async-continuation', %s, %s, d.ID_, 'rechnung', true, now() - (1 + random()) * interval '1 day'
+            from ACT_RE_PROCDEF d,
+            """
+                    .formatted(TOKEN, INSTANCE);
+
     private ConsoleData() {}
 
     /**
      * Adds one unmatched message for every ten instances, one failing message and one failed job for every twenty, and
-     * one audit entry for every two.
+     * one audit entry for every two. Each instance has a future timer, and every twentieth a late job.
      */
     static void fill(Db db, int instances, int finished) throws SQLException {
         String series = db.series(1, instances);
@@ -143,6 +159,8 @@ final class ConsoleData {
                 AUDIT + db.series(1, Math.max(1000, instances / 2)),
                 STACK_TRACES + db.series(1, instances / 20),
                 FAILED_JOBS + db.series(1, instances / 20),
+                FUTURE_TIMERS + series,
+                LATE_JOBS + series + " where mod(g, 20) = 0",
                 "vacuum analyze");
     }
 
