@@ -14,6 +14,9 @@
     <module.name>io.github.flowablepubsub.starter</module.name>
     <!-- The tag expression of the tests to run: all, unless -Dgroups is given. -->
     <groups>any() | none()</groups>
+    <skipTests>false</skipTests>
+    <!-- Whether the all-tests profile leaves out the second run of the channel's tests, under Spring Boot. -->
+    <tests.spring-boot.skip>${skipTests}</tests.spring-boot.skip>
     <!-- When you update it, also update META-INF/THIRD-PARTY.txt. -->
     <bpmn-visualization.version>0.46.0</bpmn-visualization.version>
   </properties>
@@ -290,6 +293,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <skipTests>${tests.spring-boot.skip}</skipTests>
                   <dependenciesToScan>
                     <dependency>io.github.flowablepubsub:flowable-pubsub-channel:test-jar</dependency>
                   </dependenciesToScan>

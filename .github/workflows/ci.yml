@@ -20,8 +20,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The stages of `.ci/run`, then those of `.ci/run matrix`.
-        stage: [readme, compatibility, lint, flowable-8, cases, flowable-7, admin-ui, databases, load, lines, libraries, bundle]
+        # A pull request runs the stages of `.ci/run`. A push to main adds those of `.ci/run matrix`.
+        stage: >-
+          ${{ fromJSON(github.event_name == 'pull_request'
+          && '["readme", "compatibility", "lint", "flowable-8", "cases"]'
+          || '["readme", "compatibility", "lint", "flowable-8", "cases",
+          "flowable-7", "admin-ui", "databases", "load", "spring-boot", "lines", "libraries", "bundle"]') }}
         java: [17, 25]
         exclude:
           - { stage: lines, java: 25 } # the oldest Spring Boot lines predate it

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Upgrades from schema version 2, the first that supported MariaDB. */
 @Tag("extended")
+@Tag("mariadb")
 class UpgradeMariaDbTest {
 
     @Test
