@@ -74,6 +74,8 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
         };
         pool.setPoolMaximumActiveConnections(hostile ? Hostility.CONNECTIONS : CONNECTIONS);
         pool.setPoolMaximumIdleConnections(CONNECTIONS);
+        // A full pool would reclaim a connection after 20 s. That hides deadlocks, and releases a test's locks.
+        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         if (hostile) {
             pool.setDefaultTransactionIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
         }
