@@ -62,6 +62,11 @@ record SectionsInEffect(
         return config.isMetadata(field.getName());
     }
 
+    @Override
+    public boolean hasLookup() {
+        return config.hasLookup();
+    }
+
     private Optional<MappingSettings> shared() {
         return Optional.ofNullable(config.mapping());
     }

@@ -36,6 +36,11 @@ public interface MappingAdvice {
         return false;
     }
 
+    /** Returns whether a look-up gets the channel's messages. It may parse the body, and so bypass the mapping. */
+    default boolean hasLookup() {
+        return false;
+    }
+
     /** Returns whether the channel fills a field from the message's metadata, so that it needs no path. */
     default boolean isMetadata(EventPayload field) {
         return false;

@@ -82,7 +82,10 @@ final class Proposals {
         String root = Objects.requireNonNull(added.get(field)).endsWith("/" + field.getName()) && !written.moves(field)
                 ? sections.sectionOfRoot() + ".root if all messages have this shape, or else "
                 : "";
-        return root + setting(field);
+        String lookup = sections.hasLookup()
+                ? ". First make sure that the look-up takes this field from message.fields(), not from the body"
+                : "";
+        return root + setting(field) + lookup;
     }
 
     /**

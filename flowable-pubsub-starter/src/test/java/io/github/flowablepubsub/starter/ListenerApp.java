@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.cloud.pubsub.v1.MessageReceiver;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -31,6 +32,7 @@ class ListenerApp {
     /** Printed by a node that has written an invoice, and now hangs before the commit. */
     static final String HANGS = "The invoice is written, and not committed";
 
+    @JsonIgnoreProperties(ignoreUnknown = true)
     record OrderMessage(String type, String orderId, boolean express, boolean rejected) {
 
         static OrderMessage parse(byte[] body) {
@@ -47,7 +49,7 @@ class ListenerApp {
         return (message, reply) -> {
             OrderMessage order = OrderMessage.parse(message.getData().toByteArray());
             if (order.type().equals("placed")) {
-                startUnlessKnown(runtime, history, order);
+                startUnlessKnown(runtime, history, order.orderId(), order.express());
                 reply.ack();
                 return;
             }
@@ -67,12 +69,13 @@ class ListenerApp {
     @Bean
     ReceiverLookup orders(RuntimeService runtime, HistoryService history) {
         return message -> {
+            String orderId = (String) message.fields().get("orderId");
             OrderMessage order = OrderMessage.parse(message.body());
             if (order.type().equals("placed")) {
-                return Optional.of(Delivery.of(() -> startUnlessKnown(runtime, history, order)));
+                return Optional.of(Delivery.of(() -> startUnlessKnown(runtime, history, orderId, order.express())));
             }
             Execution waiting = runtime.createExecutionQuery()
-                    .processInstanceBusinessKey(order.orderId(), true)
+                    .processInstanceBusinessKey(orderId, true)
                     .activityId(receiveTaskOf(order))
                     .singleResult();
             if (waiting == null) {
@@ -91,10 +94,10 @@ class ListenerApp {
         };
     }
 
-    static void startUnlessKnown(RuntimeService runtime, HistoryService history, OrderMessage order) {
-        var known = history.createHistoricProcessInstanceQuery().processInstanceBusinessKey(order.orderId());
+    static void startUnlessKnown(RuntimeService runtime, HistoryService history, String orderId, boolean express) {
+        var known = history.createHistoricProcessInstanceQuery().processInstanceBusinessKey(orderId);
         if (known.count() == 0) {
-            runtime.startProcessInstanceByKey(order.express() ? "express-order" : "standard-order", order.orderId());
+            runtime.startProcessInstanceByKey(express ? "express-order" : "standard-order", orderId);
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.TestInbox;
@@ -84,6 +86,40 @@ class LookupExampleTest {
                 .anyMatch(message -> String.valueOf(message.error()).contains("Unknown type cancelled")));
         assertThat(sql.queryForList("select ORDER_ from INVOICE", String.class))
                 .noneMatch(order -> order.endsWith("4712"));
+    }
+
+    @Test
+    void anOrderIsBilledAfterTheAdviceForARenamedKey() throws IOException {
+        inbox.awaitState(pubSub.publish("orders", "{\"type\": \"placed\", \"orderId\": \"4713\"}"), "DONE");
+        String renamed = "{\"type\": \"%s\", \"order_id\": \"4714\"}";
+        String placed = pubSub.publish("orders", renamed.formatted("placed"));
+        inbox.awaitState(placed, "PARKED");
+        var operator = node.getBean(PubSubInboxService.class);
+        InboxMessage parked = operator.find(InboxFilter.UNFINISHED.withStates(List.of(MessageState.PARKED)), 0, 1)
+                .messages()
+                .get(0);
+        String paths = "[\"/orderId\", \"/order_id\"]";
+
+        node.getBean(EventRepositoryService.class)
+                .createDeployment()
+                .addChannelDefinition(
+                        "o.channel",
+                        ManualPage.snippet("look-up.md", "file: listener.channel")
+                                .replace("\"required\"", "\"fields\": {\"orderId\": " + paths + "}, \"required\""))
+                .deploy();
+        operator.retry(parked.seen(), "operator");
+
+        inbox.awaitState(placed, "DONE");
+        assertThat(history.createHistoricProcessInstanceQuery()
+                        .processInstanceBusinessKey("4714")
+                        .count())
+                .isOne();
+        List.of("signed", "shipped")
+                .forEach(type -> inbox.awaitState(pubSub.publish("orders", renamed.formatted(type)), "DONE"));
+        assertThat(sql.queryForList("select ORDER_ from INVOICE", String.class))
+                .filteredOn(order -> order.endsWith("4714"))
+                .hasSize(1);
+        assertThat(parked.error()).contains(paths, "the look-up takes this field from message.fields()");
     }
 
     private String publish(String type) {
