@@ -162,7 +162,7 @@ record DeliveryRules(Deployed deployed, Inbound channel) {
                         " or ",
                         "The message may be meant for ",
                         ", which no BPMN message triggers. If so, replace correlation with receiverDelegateExpression;"
-                                + " see docs/migration.md#keep-your-listener."));
+                                + " see docs/look-up.md."));
     }
 
     /** Reports that no model receives the messages. That is only a hint if an event consumer may handle them. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the cause that {@code NO_RECEIVER} names, and its severity in an application with an event consumer. */
 class NoReceiverTest extends SharedShop {
 
-    private static final String LINK = "docs/migration.md#keep-your-listener";
+    private static final String LINK = "docs/look-up.md";
     private static final String MESSAGE = "<messageEventDefinition messageRef='paymentMessage'/>";
     private static final String SIGNAL = "<signalEventDefinition signalRef='recallSignal'/>";
     private static final String PAYMENT = "<intermediateCatchEvent id='pay'>" + MESSAGE + "</intermediateCatchEvent>";
