@@ -3,6 +3,7 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.guard.EndedBranches;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.EventDefinitions;

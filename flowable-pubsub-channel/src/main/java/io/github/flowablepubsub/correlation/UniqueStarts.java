@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.correlation;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.guard.NestedCommand;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.NestedCommand;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.publisher;
 
-import io.github.flowablepubsub.store.CloseListener;
+import io.github.flowablepubsub.support.CloseListener;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
 

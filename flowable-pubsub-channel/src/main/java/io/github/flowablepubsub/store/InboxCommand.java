@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.store;
 
+import io.github.flowablepubsub.guard.NestedCommand;
+import io.github.flowablepubsub.support.CloseListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.guard.NestedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -53,11 +53,8 @@ public final class InboxBench implements AutoCloseable {
 
     InboxBench(Database database) {
         this.database = database;
-        var pool = database.pool();
         this.node = Node.start(
-                database,
-                Node.settings("127.0.0.1:9").setRelayEnabled(false).setSweepInterval(Duration.ofHours(1)),
-                configuration -> configuration.setDataSource(pool));
+                database, Node.settings("127.0.0.1:9").setRelayEnabled(false).setSweepInterval(Duration.ofHours(1)));
         // Keep the node from creating or deleting dead-letter jobs for the tests' rows in the background.
         node.pubsub.stop();
         var engine = (ProcessEngineConfigurationImpl) node.engine.getProcessEngineConfiguration();

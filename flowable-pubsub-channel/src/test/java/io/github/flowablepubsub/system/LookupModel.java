@@ -5,6 +5,8 @@ import io.github.flowablepubsub.channel.ReceivedMessage;
 import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,8 +64,7 @@ final class LookupModel implements ReceiverLookup {
                 ? Optional.of(Delivery.of(action(message, () -> start(message))))
                 : waiting(receiver, message)
                         .map(task -> Delivery.to(
-                                task.getProcessInstanceId(),
-                                action(message, () -> runtime.trigger(task.getId(), Map.of(), variables(message)))));
+                                task.getProcessInstanceId(), action(message, () -> trigger(task, message))));
         if (delivery.isPresent()) {
             application.lookUp(message.messageId(), field(message, "label"));
         }
@@ -82,6 +83,19 @@ final class LookupModel implements ReceiverLookup {
                 }
             }
         };
+    }
+
+    /** Passes the label through a list that is changed in place. The step gets it only if each call sees the earlier ones. */
+    private void trigger(Execution task, ReceivedMessage message) {
+        List<String> labels = new ArrayList<>();
+        runtime.removeVariableLocal(task.getId(), "labels");
+        runtime.setVariableLocal(task.getId(), "labels", labels);
+        labels.add(field(message, "label"));
+        Map<String, Object> variables = new HashMap<>(variables(message));
+        variables.put(
+                "label",
+                runtime.getVariableLocal(task.getId(), "labels", List.class).get(0));
+        runtime.trigger(task.getId(), Map.of(), variables);
     }
 
     private void start(ReceivedMessage message) {

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Causes;

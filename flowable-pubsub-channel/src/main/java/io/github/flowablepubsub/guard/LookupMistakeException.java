@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.correlation;
+package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.Internal;
 import org.flowable.common.engine.api.FlowableException;
@@ -9,7 +9,7 @@ public final class LookupMistakeException extends FlowableException {
 
     private static final long serialVersionUID = 1L;
 
-    LookupMistakeException(String message) {
+    public LookupMistakeException(String message) {
         super(message);
         setLogged(false); // recorded on the message's row, and logged from there
     }

@@ -1,7 +1,8 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.guard;
 
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.CloseListener;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,7 +17,9 @@ import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 import org.flowable.common.engine.impl.interceptor.CommandContextInterceptor;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
 import org.flowable.common.engine.impl.interceptor.CommandInterceptor;
+import org.flowable.common.engine.impl.interceptor.Session;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.variable.service.impl.types.EntityManagerSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +115,7 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         if (nested != null) {
             nested.getSessions().put(DbSqlSession.class, session);
             nested.getSessions().put(EntityCache.class, entities);
+            nested.getSessions().computeIfAbsent(EntityManagerSession.class, outer.getSessions()::get);
         }
     }
 
@@ -145,6 +149,10 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
     private void handOver(CommandContext context) {
         context.getSessions().remove(DbSqlSession.class);
         context.getSessions().remove(EntityCache.class);
+        Session jpa = context.getSessions().remove(EntityManagerSession.class);
+        if (jpa != null) { // closing it before the commit would lose the changes of JPA variables
+            outer.getSessions().put(EntityManagerSession.class, jpa);
+        }
         List<CommandContextCloseListener> listeners = context.getCloseListeners();
         for (int i = listeners.indexOf(this) + 1; i < listeners.size(); i++) {
             // Replace the listener instead of removing it, because Flowable is iterating over this list.

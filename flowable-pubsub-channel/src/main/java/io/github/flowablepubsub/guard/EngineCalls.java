@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.Internal;
 import java.util.function.Supplier;
@@ -20,12 +20,16 @@ public final class EngineCalls extends AbstractCommandInterceptor {
 
     private static final String GUARD = EngineCalls.class.getName();
 
-    /** Runs around each of the application's calls. */
-    public interface Guard {
-        <T> T around(Supplier<T> call);
+    /** Runs around each of the application's calls, and may move the call into a {@link NestedCommand}. */
+    interface Guard {
+        <T> T around(Command<T> command, Supplier<T> call);
     }
 
-    private EngineCalls() {}
+    private final CommandInterceptor opener;
+
+    private EngineCalls(CommandInterceptor opener) {
+        this.opener = opener;
+    }
 
     /**
      * Adds the interceptor to an engine, unless it is there already. It goes into the finished chain, because the case
@@ -34,14 +38,14 @@ public final class EngineCalls extends AbstractCommandInterceptor {
     public static void install(AbstractEngineConfiguration engine) {
         CommandInterceptor opener = NestedCommand.contextInterceptor(engine.getCommandExecutor());
         if (opener != null && !(opener.getNext() instanceof EngineCalls)) {
-            EngineCalls calls = new EngineCalls();
+            EngineCalls calls = new EngineCalls(opener);
             calls.setNext(opener.getNext());
             opener.setNext(calls);
         }
     }
 
     /** Runs application code in the current command, with the guard around its calls. */
-    public static <T> T under(Guard guard, Supplier<T> code) {
+    static <T> T under(Guard guard, Supplier<T> code) {
         CommandContext context = Context.getCommandContext();
         context.addAttribute(GUARD, guard);
         try {
@@ -59,7 +63,9 @@ public final class EngineCalls extends AbstractCommandInterceptor {
         }
         context.removeAttribute(GUARD);
         try {
-            return guard.around(() -> next.execute(config, command, executor));
+            // In another command context, the call must pass the opener again, to join that context.
+            return guard.around(command, () -> (context.equals(Context.getCommandContext()) ? next : opener)
+                    .execute(config, command, executor));
         } finally {
             context.addAttribute(GUARD, guard);
         }

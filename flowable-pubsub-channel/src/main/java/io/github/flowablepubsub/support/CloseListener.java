@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.support;
 
 import io.github.flowablepubsub.Internal;
 import org.flowable.common.engine.impl.interceptor.CommandContext;

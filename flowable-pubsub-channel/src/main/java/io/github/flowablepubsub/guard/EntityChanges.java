@@ -1,13 +1,13 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.guard;
 
 import com.google.common.collect.Sets;
-import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
+import org.flowable.common.engine.impl.persistence.entity.ByteArrayEntity;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.runtime.ActivityInstance;
@@ -22,11 +22,10 @@ import org.flowable.variable.api.persistence.entity.VariableInstance;
  * Tells whether the running engine command has changed a process or case instance since a given moment. Sees only what
  * Flowable has in its entity cache, and runs no SQL.
  */
-@Internal
-public final class EntityChanges {
+final class EntityChanges {
 
     /**
-     * Copying states is slow, and would take quadratic time in an action with many calls. In a larger cache, a mere
+     * Copying states is slow, and would take quadratic time in a consumer with many calls. In a larger cache, a mere
      * update of an entity that was already loaded goes unnoticed. Each step of a process also inserts an entity.
      */
     private static final int MAX_COPIED_STATES = 100;
@@ -42,11 +41,11 @@ public final class EntityChanges {
         }
     }
 
-    public static EntityChanges fromNow() {
+    static EntityChanges fromNow() {
         return new EntityChanges();
     }
 
-    public boolean any() {
+    boolean any() {
         Set<Entity> known = Sets.newIdentityHashSet();
         before.forEach(cached -> known.add(cached.getEntity()));
         List<CachedEntity> now = cachedPartsOfInstances();
@@ -55,6 +54,18 @@ public final class EntityChanges {
                         .anyMatch(cached -> known.contains(cached.getEntity())
                                 ? isUpdated(cached.getEntity())
                                 : cached.getEntity().isInserted() || cached.hasChanged());
+    }
+
+    /** Forgets the command's changes, if all of them are updates. */
+    static void dropIfOnlyUpdates() {
+        var cache = CommandContextUtil.getEntityCache().getAllCachedEntities();
+        boolean onlyUpdates = cache.values().stream()
+                .flatMap(ofType -> ofType.values().stream())
+                .map(CachedEntity::getEntity)
+                .noneMatch(entity -> entity.isInserted() || entity.isDeleted());
+        if (onlyUpdates) {
+            cache.clear();
+        }
     }
 
     private boolean isUpdated(Entity entity) {
@@ -84,6 +95,7 @@ public final class EntityChanges {
     private static boolean isPartOfInstance(Class<?> type) {
         return VariableScope.class.isAssignableFrom(type)
                 || VariableInstance.class.isAssignableFrom(type)
+                || ByteArrayEntity.class.isAssignableFrom(type)
                 || ActivityInstance.class.isAssignableFrom(type)
                 || EventSubscription.class.isAssignableFrom(type)
                 || IdentityLinkInfo.class.isAssignableFrom(type)

@@ -1,0 +1,111 @@
+package io.github.flowablepubsub.guard;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.ibatis.reflection.MetaObject;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.common.engine.impl.db.HasRevision;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.common.engine.impl.persistence.cache.EntityCache;
+import org.flowable.common.engine.impl.persistence.entity.Entity;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.task.service.impl.persistence.entity.TaskEntityImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extends Flowable's optimistic locking over all calls of a look-up and its action. Each call loads its entities anew.
+ * Without this class, a trigger would therefore skip a wait if the application has moved the token since the query.
+ */
+final class ReadRevisions {
+
+    /** The fields in which Flowable's commands name their token or task. */
+    private static final Map<String, Class<? extends Entity>> TARGETS = Map.of(
+            "executionId", ExecutionEntityImpl.class,
+            "processInstanceId", ExecutionEntityImpl.class,
+            "taskId", TaskEntityImpl.class);
+
+    private record Row(Class<? extends Entity> type, String id) {
+        Row(Entity entity) {
+            this(entity.getClass(), entity.getId());
+        }
+    }
+
+    /** The revision at which each row was first read. A row that the transaction writes is locked, and is removed. */
+    private final Map<Row, Integer> revisions = new HashMap<>();
+
+    /** Notes the entities of a cache whose changes are being flushed. */
+    void note(EntityCache entities) {
+        forEach(entities, (entity, changed) -> {
+            if (changed) {
+                revisions.remove(new Row(entity));
+            } else if (entity instanceof HasRevision read && read.getRevision() > 0) { // a native query may omit it
+                revisions.putIfAbsent(new Row(entity), read.getRevision());
+            }
+        });
+    }
+
+    /** Checks the entities that the running call is about to write. */
+    void requireCurrentIfChanged() {
+        forEach(CommandContextUtil.getEntityCache(), (entity, changed) -> {
+            if (changed) {
+                requireCurrent(entity);
+            }
+        });
+    }
+
+    void requireCurrent(Entity entity) {
+        Integer first = revisions.get(new Row(entity));
+        if (first != null && entity instanceof HasRevision now && now.getRevision() != first) {
+            throw lostRace(new Row(entity));
+        }
+    }
+
+    /** Checks all entities that the running call has loaded. */
+    void requireAllCurrent() {
+        forEach(CommandContextUtil.getEntityCache(), (entity, changed) -> requireCurrent(entity));
+    }
+
+    /** Checks that Flowable has not refused a call merely because its token or task has just moved or ended. */
+    void requireCurrentTargetOf(Command<?> refused) {
+        MetaObject fields = Fields.of(refused);
+        TARGETS.forEach((field, type) -> {
+            if (fields.hasGetter(field)
+                    && fields.getValue(field) instanceof String id
+                    && revisions.containsKey(new Row(type, id))) {
+                reload(new Row(type, id));
+            }
+        });
+    }
+
+    /** Loads a detached entity again, and checks it. Returns null if this transaction has deleted it. */
+    @Nullable
+    Entity reload(Entity detached) {
+        return reload(new Row(detached));
+    }
+
+    private @Nullable Entity reload(Row row) {
+        Entity current = CommandContextUtil.getDbSqlSession().selectById(row.type(), row.id());
+        if (current != null) {
+            requireCurrent(current);
+        } else if (revisions.containsKey(row)) {
+            throw lostRace(row);
+        }
+        return current;
+    }
+
+    private static FlowableOptimisticLockingException lostRace(Row row) {
+        return new FlowableOptimisticLockingException("Another transaction has changed "
+                + row.type().getSimpleName() + " " + row.id() + " since it was read");
+    }
+
+    private static void forEach(EntityCache entities, BiConsumer<Entity, Boolean> action) {
+        entities.getAllCachedEntities().values().stream()
+                .flatMap(ofClass -> ofClass.values().stream())
+                .forEach(cached -> {
+                    Entity entity = cached.getEntity();
+                    action.accept(entity, entity.isInserted() || entity.isDeleted() || cached.hasChanged());
+                });
+    }
+}

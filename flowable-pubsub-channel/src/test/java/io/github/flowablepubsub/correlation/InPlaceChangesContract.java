@@ -1,0 +1,308 @@
+package io.github.flowablepubsub.correlation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.channel.Delivery;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.flowable.common.engine.impl.util.ReflectUtil;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.task.api.Task;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that what an action changes in a returned value or task is saved, or else fails the delivery. */
+abstract class InPlaceChangesContract extends LookupFixture {
+
+    private String instance;
+
+    InPlaceChangesContract(TestDatabase kind) {
+        super(kind);
+    }
+
+    private void startWithItems(String... activities) {
+        lab.node.deployProcess(Models.chain(name, activities));
+        instance = start();
+        runtime.setVariable(instance, "items", new ArrayList<>(List.of("a")));
+    }
+
+    private void startWithJson() {
+        startWithItems(SHIP);
+        // By reflection, because the class of a JSON value depends on Flowable's version.
+        Object mapper = ReflectUtil.invoke(configuration, "getObjectMapper", new Object[0]);
+        runtime.setVariable(instance, "json", ReflectUtil.invoke(mapper, "createArrayNode", new Object[0]));
+    }
+
+    private List<String> items() {
+        return list(runtime.getVariable(instance, "items"));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static List<String> list(Object value) {
+        return (List<String>) value;
+    }
+
+    private Object inHistory(String variable) {
+        return lab.node
+                .engine
+                .getHistoryService()
+                .createHistoricVariableInstanceQuery()
+                .processInstanceId(instance)
+                .variableName(variable)
+                .singleResult()
+                .getValue();
+    }
+
+    private Task task() {
+        return tasks.createTaskQuery().processInstanceId(instance).singleResult();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"getVariable", "getVariables", "getVariableInstance", "query", "setVariable"})
+    void aListChangedInPlaceIsSavedBeforeTheNextStep(String source) {
+        startWithItems(receive("paid", ""), BILL, SHIP);
+        List<String> billed = new CopyOnWriteArrayList<>();
+        inBilling = () -> billed.addAll(items());
+        deliverBy(() -> {
+            List<String> items = list(
+                    switch (source) {
+                        case "getVariable" -> items();
+                        case "getVariables" -> runtime.getVariables(instance).get("items");
+                        case "getVariableInstance" ->
+                            runtime.getVariableInstance(instance, "items").getValue();
+                        case "query" ->
+                            runtime.createProcessInstanceQuery()
+                                    .processInstanceId(instance)
+                                    .includeProcessVariables()
+                                    .singleResult()
+                                    .getProcessVariables()
+                                    .get("items");
+                        default -> {
+                            List<String> own = new ArrayList<>(List.of("a"));
+                            runtime.setVariable(instance, "items", own);
+                            yield own;
+                        }
+                    });
+            items.add("b");
+            runtime.trigger(waiting("paid").getId());
+            items.add("c");
+        });
+
+        send("paid", "DONE");
+
+        assertThat(billed).containsExactly("a", "b");
+        assertThat(items()).containsExactly("a", "b", "c").isEqualTo(inHistory("items"));
+    }
+
+    /** Flowable moves a long text to a row of its own. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5000})
+    void jsonFromTheLookupMayBeChangedInTheAction(int length) {
+        startWithJson();
+        String text = "x".repeat(length);
+        lookup = message -> {
+            Object json = runtime.getVariable(instance, "json");
+            return Optional.of(Delivery.to(instance, () -> ReflectUtil.invoke(json, "add", new Object[] {text})));
+        };
+
+        send("paid", "DONE");
+
+        assertThat(runtime.getVariable(instance, "json"))
+                .hasToString("[\"" + text + "\"]")
+                .isEqualTo(inHistory("json"));
+    }
+
+    @Test
+    void jsonThatAQueryIncludesIsNotSaved() {
+        startWithJson();
+        deliverBy(() -> {
+            var order = runtime.createProcessInstanceQuery()
+                    .processInstanceBusinessKey(name)
+                    .includeProcessVariables()
+                    .singleResult();
+            ReflectUtil.invoke(order.getProcessVariables().get("json"), "add", new Object[] {"for a request"});
+        });
+
+        send("paid", "DONE");
+
+        assertThat(runtime.getVariable(instance, "json")).hasToString("[]");
+    }
+
+    @Test
+    void aChangeInTheLookupIsSavedOnceWithItsAction() {
+        startWithItems(receive("signed", ""), receive("paid", ""), SHIP);
+        lookup = message -> {
+            items().add(message.eventKey());
+            return byActivity(message);
+        };
+
+        var early = send("paid", "WAITING");
+        send("signed", "DONE");
+        lab.done(early);
+
+        assertThat(items()).containsExactly("a", "signed", "paid");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOutdatedListIsSavedOnlyBySetVariable(boolean sets) {
+        startWithItems(receive("paid", ""), BILL, SHIP);
+        inBilling = () -> items().add("billed");
+        deliverBy(() -> {
+            List<String> items = items();
+            runtime.trigger(waiting("paid").getId());
+            items.add("b");
+            if (sets) {
+                runtime.setVariable(instance, "items", items);
+            }
+        });
+
+        if (sets) {
+            send("paid", "DONE");
+            assertThat(items()).containsExactly("a", "b");
+            return;
+        }
+        var parked = send("paid", "PARKED");
+        assertThat(parked.error()).contains("outdated value of the variable items", "setVariable");
+        deliverBy(() -> {
+            runtime.trigger(waiting("paid").getId());
+            List<String> items = items();
+            items.add("b");
+            runtime.setVariable(instance, "items", items);
+        });
+        retry(parked, "DONE");
+        assertThat(items()).containsExactly("a", "billed", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"replaced, other", "ended, []"})
+    void aListMayBeChangedAfterItsVariableIsGone(String how, String expected) {
+        startWithItems(receive("paid", ""));
+        deliverBy(() -> {
+            List<String> items =
+                    list(runtime.getVariableInstance(instance, "items").getValue());
+            if (how.equals("replaced")) {
+                runtime.setVariable(instance, "items", "other");
+            } else {
+                runtime.trigger(waiting("paid").getId());
+            }
+            items.clear();
+        });
+
+        send("paid", "DONE");
+
+        assertThat(inHistory("items")).hasToString(expected);
+    }
+
+    @Test
+    void aListThatIsRefilledForAnotherOrderFailsTheDelivery() {
+        lab.node.deployProcess(Models.chain(name, SHIP));
+        deliverBy(() -> {
+            List<String> items = new ArrayList<>();
+            for (String order : List.of("a", "b")) {
+                items.clear();
+                items.add(order);
+                runtime.startProcessInstanceByKey(name, order, Map.of("items", items));
+            }
+        });
+
+        assertThat(send("paid", "PARKED").error()).contains("Pass a new object");
+        assertThat(lab.tasksOf(name)).isZero();
+    }
+
+    @Test
+    void aChangeInPlaceLosesNoConcurrentUpdate() {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            List<String> items = items();
+            if (items.size() == 1) {
+                CompletableFuture.runAsync(
+                                () -> runtime.setVariable(instance, "items", new ArrayList<>(List.of("a", "rival"))))
+                        .join();
+            }
+            items.add("b");
+        });
+
+        send("paid", "DONE");
+
+        assertThat(items()).containsExactly("a", "rival", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTasksSettersAndOtherCallsAllTakeEffect(boolean saves) {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            Task task = task();
+            task.setPriority(90);
+            tasks.claim(task.getId(), "sales");
+            task.setDescription("urgent");
+            if (saves) {
+                tasks.saveTask(task);
+            }
+            task.setCategory("express");
+        });
+
+        send("paid", "DONE");
+
+        assertThat(task())
+                .extracting(Task::getPriority, Task::getAssignee, Task::getDescription, Task::getCategory)
+                .containsExactly(90, "sales", "urgent", "express");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void saveTaskCallsTheAssignmentListenerOnce(boolean afterAnotherCall) {
+        startWithItems("<userTask id=\"ship\"><extensionElements><flowable:taskListener event=\"assignment\""
+                + " expression=\"${items.add(task.assignee)}\"/></extensionElements></userTask>");
+        deliverBy(() -> {
+            Task task = task();
+            task.setAssignee("sales");
+            if (afterAnotherCall) {
+                runtime.setVariable(instance, "assigned", true);
+            }
+            tasks.saveTask(task);
+        });
+
+        send("paid", "DONE");
+
+        assertThat(task().getAssignee()).isEqualTo("sales");
+        assertThat(items()).containsExactly("a", "sales");
+    }
+
+    @Test
+    void variablesSetThroughReturnedEntitiesAreSaved() {
+        lab.node.deployProcess(Models.chain(name, SHIP));
+        deliverBy(() -> {
+            var started = (DelegateExecution) runtime.startProcessInstanceByKey(
+                    name, Map.of("sum", 1, "note", "old", "items", new ArrayList<>()));
+            instance = started.getId();
+            started.setVariable("sum", 2);
+            started.setVariable("added", true);
+            runtime.getVariableInstance(instance, "note").setValue("new");
+            runtime.getVariableInstance(instance, "items").setValue(new ArrayList<>(List.of("b")));
+        });
+
+        send("paid", "DONE");
+
+        assertThat(runtime.getVariables(instance))
+                .isEqualTo(Map.of("sum", 2, "added", true, "note", "new", "items", List.of("b")));
+    }
+
+    @Test
+    void aChangeThatCannotBeSavedFailsTheDelivery() {
+        lab.node.deployProcess(Models.chain(name, SHIP));
+        deliverBy(() -> ((DelegateExecution) runtime.startProcessInstanceByKey(name, Map.of("sum", 1)))
+                .setVariable("sum", "another type"));
+
+        assertThat(send("paid", "PARKED").error()).contains("can't be saved", "setVariable");
+    }
+}
