@@ -29,7 +29,8 @@ enum Release {
     SCHEMA_4_SECOND_WITH_LOCK("554415c2"),
     SCHEMA_4_LAST_WITHOUT_MESSAGE_NAMES("ececb9b8"),
     SCHEMA_4_LAST_WITHOUT_LOOKUP("f343a067"),
-    LATEST("cc24f82a"),
+    SCHEMA_4_FIRST_WITH_LOOKUP("cc24f82a"),
+    LATEST("bb9d0587"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
