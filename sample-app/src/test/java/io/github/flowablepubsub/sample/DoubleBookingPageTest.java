@@ -104,8 +104,6 @@ class DoubleBookingPageTest extends ConsoleFixture {
         runtime = app.getBean(RuntimeService.class);
         database = app.getBean(JdbcTemplate.class);
         List.of(PAID, LOOKED_UP).forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
-        String byLookup =
-                "\"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\"lookedUp\": \"lookedUpWait\"},";
         app.getBean(RepositoryService.class)
                 .createDeployment()
                 .addString("paid.bpmn20.xml", MODEL.formatted(PAID, SUBSCRIBES, "manualTask"))
@@ -114,8 +112,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
                 .addString("paid.event", EVENT.formatted(PAID))
                 .addString("lookedUp.event", EVENT.formatted(LOOKED_UP))
                 .addString("paid.channel", CHANNEL.formatted(PAID, "", "P1D"))
-                .addString("lookedUp.channel", CHANNEL.formatted(LOOKED_UP, byLookup, "PT0.001S"))
                 .deploy();
+        deployLookup("{\"required\": [\"id\"]}");
         soon().until(() -> inbox.inboundChannels().size() == 2);
         browser.open(page);
     }
@@ -169,6 +167,17 @@ class DoubleBookingPageTest extends ConsoleFixture {
         assertThat(settledBookings()).containsExactlyInAnyOrder("A-1", "A-2", "B-1", "B-2");
         assertThat(dialog).contains("2 conflicting duplicates", "booked twice", "Retry 2 Cancel");
         assertThat(result).contains("2 messages were retried. 2 conflicting duplicates were left out.");
+    }
+
+    @Test
+    void typingAReasonAtOnceDoesNotTickTheBox() throws IOException {
+        replayed("A-1");
+        show("/messages", "1 message");
+        dialogOf("Retry all 1");
+
+        browser.type(By.cssSelector("dialog :focus"), "billing fixed");
+
+        assertThat(texts("dialog button.main")).containsExactly("Retry 0");
     }
 
     @Test
@@ -308,6 +317,33 @@ class DoubleBookingPageTest extends ConsoleFixture {
         confirm("The message was discarded");
 
         assertThat(settledBookings()).containsExactly("RESENT", "STAND-IN");
+    }
+
+    /** Follows "A publisher renames the key" in docs/operations.md. */
+    @Test
+    void aLookupGetsARenamedKeyThroughTheNewMapping() throws IOException {
+        begin(LOOKED_UP, "R-1");
+        InboxMessage parked = publish(LOOKED_UP, "{\"order_id\": \"R-1\"}", MessageState.PARKED);
+        assertThat(parked.reason()).isEqualTo("UNREADABLE");
+
+        deployLookup("{\"required\": [\"id\"], \"fields\": {\"id\": [\"/id\", \"/order_id\"]}}");
+        show("/", "Unreadable");
+        dialogOf("Retry all");
+        confirm("1 message was retried");
+
+        assertThat(settledBookings()).containsExactly("R-1");
+    }
+
+    private void deployLookup(String mapping) {
+        String options =
+                """
+                "receiverDelegateExpression": "${lookup}", "awaitedAt": {"lookedUp": "lookedUpWait"}, "mapping": %s,
+                """
+                        .formatted(mapping);
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("lookedUp.channel", CHANNEL.formatted(LOOKED_UP, options, "PT0.001S"))
+                .deploy();
     }
 
     private void replayed(String order) {
