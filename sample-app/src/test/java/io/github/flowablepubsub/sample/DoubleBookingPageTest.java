@@ -263,8 +263,9 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
         assertThat(show("/", "Backlog")).contains("alarmAfter");
 
-        assertThat(texts(".problems tr:has(th a) .unfold, .legend a"))
+        assertThat(texts(".problems tr:has(th a) .unfold"))
                 .containsExactly("Parked: Unreadable", "Failing: Process failed");
+        assertThat(texts(".legend a[href$='newerThan=1d']")).containsExactly("Parked", "Waiting", "Open");
         look("counts");
     }
 

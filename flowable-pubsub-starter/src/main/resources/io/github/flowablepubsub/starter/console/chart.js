@@ -37,6 +37,7 @@ export function showDay({ hours }) {
   return [
     el("h3", {}, "Received in the last 24 hours"),
     el("div", { class: "bars", role: "img", "aria-label": `By hour and state, at most ${count(highest, "message")} an hour` }, bars),
-    el("p", { class: "legend" }, seen.length ? seen.map((state) => el("span", {}, el("span", { class: "bar " + state }), `${word(state)} ${count(totals[state])}`)) : "None"),
+    // The count is no link: the chart begins at a full hour, which no filter can express.
+    el("p", { class: "legend" }, seen.length ? seen.map((state) => el("span", {}, el("span", { class: "bar " + state }), el("a", { href: `#/messages?state=${state}&newerThan=1d` }, word(state)), ` ${count(totals[state])}`)) : "None"),
   ];
 }
