@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.guard;
 
 import com.google.common.collect.Sets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,8 +20,11 @@ import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
 import org.flowable.common.engine.impl.persistence.entity.ByteArrayEntity;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.task.api.Task;
+import org.flowable.task.service.impl.persistence.entity.TaskEntityImpl;
 import org.flowable.variable.api.persistence.entity.VariableInstance;
+import org.flowable.variable.service.impl.persistence.entity.VariableInstanceEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * call ends, so the changed properties are copied to a newly loaded one.
  */
 final class HeldEntities {
+
+    /** Counts the calls of {@code setAssignee}. After a {@code claim}, setting the copy's old value is a change too. */
+    private static final String ASSIGNMENTS = "assigneeUpdatedCount";
 
     /** An entity that the application may hold. */
     private static final class Copy {
@@ -43,7 +50,7 @@ final class HeldEntities {
     }
 
     private final ReadRevisions revisions;
-    private final Consumer<Runnable> inOwnCommand;
+    private final Consumer<Runnable> writeBack;
     private final Map<Entity, Copy> copies = new LinkedHashMap<>();
 
     /**
@@ -52,43 +59,59 @@ final class HeldEntities {
      */
     private final Set<Entity> withSetters = new LinkedHashSet<>();
 
-    /** The entities that the running call returns or saves. */
-    private final Set<Object> results = Sets.newIdentityHashSet();
+    /** The variables that the calls have seen. An older copy of an execution may lack one, and insert it a second time. */
+    private final Set<List<String>> variables = new HashSet<>();
 
     /** Whether a method of an entity, such as an execution's {@code setVariable}, has used the engine since the last call. */
     private boolean engineUsed;
 
-    HeldEntities(ReadRevisions revisions, Consumer<Runnable> inOwnCommand) {
+    HeldEntities(ReadRevisions revisions, Consumer<Runnable> writeBack) {
         this.revisions = revisions;
-        this.inOwnCommand = inOwnCommand;
-    }
-
-    void noteResult(Command<?> command, @Nullable Object result) {
-        results.addAll(tasksSavedBy(command));
-        Object content = result instanceof Map<?, ?> map ? map.values() : result;
-        if (content instanceof Collection<?> many) {
-            many.stream().filter(Entity.class::isInstance).forEach(results::add);
-        } else if (content instanceof Entity) {
-            results.add(content);
-        }
+        this.writeBack = writeBack;
     }
 
     /** Takes over the results of a call that has just been flushed, and the variables that they may refer to. */
-    void noteCall(EntityCache flushed) {
+    void noteCall(EntityCache flushed, Command<?> command, @Nullable Object result) {
+        Object content = result instanceof Map<?, ?> map ? map.values() : result;
+        Set<Object> results = Sets.newIdentityHashSet();
+        results.addAll(content instanceof Collection<?> many ? many : Collections.singleton(content));
+        results.addAll(Commands.tasksSavedBy(command));
+        boolean returnsEntity = results.stream().anyMatch(Entity.class::isInstance);
         for (Entity entity : entitiesOf(flushed)) {
+            boolean returned = results.contains(entity) || Commands.isCustom(command);
             boolean isVariable = entity instanceof VariableInstance || entity instanceof ByteArrayEntity;
-            if (results.contains(entity) || copies.containsKey(entity) || (isVariable && !results.isEmpty())) {
-                hold(entity, results.contains(entity));
+            if (returned || copies.containsKey(entity) || (isVariable && returnsEntity)) {
+                hold(entity, returned);
+            }
+            if (entity instanceof VariableInstanceEntity variable && variable.isDeleted()) {
+                variables.remove(scopeAndName(variable));
+            } else if (entity instanceof VariableInstanceEntity variable) {
+                variables.add(scopeAndName(variable));
             }
         }
-        results.clear();
     }
 
     /** Takes over what was loaded since the last call. The next flush saves the changes up to now. */
     void noteLazyLoads(EntityCache cache) {
         List<Entity> loaded = entitiesOf(cache);
-        loaded.forEach(entity -> hold(entity, false));
+        for (Entity entity : loaded) {
+            if (entity instanceof VariableInstanceEntity added
+                    && added.isInserted()
+                    && variables.contains(scopeAndName(added))) {
+                throw cannotSave(added);
+            }
+            hold(entity, false);
+        }
         engineUsed = !loaded.isEmpty();
+    }
+
+    private static List<String> scopeAndName(VariableInstance variable) {
+        return Arrays.asList(
+                variable.getExecutionId(),
+                variable.getTaskId(),
+                variable.getScopeId(),
+                variable.getSubScopeId(),
+                variable.getName());
     }
 
     private void hold(Entity entity, boolean returned) {
@@ -104,7 +127,7 @@ final class HeldEntities {
      * {@code saveTask} calls listeners only for what differs from the row.
      */
     void saveBefore(Command<?> command) {
-        Collection<?> savedByCall = tasksSavedBy(command);
+        Collection<?> savedByCall = Commands.tasksSavedBy(command);
         for (Entity entity : List.copyOf(engineUsed ? copies.keySet() : withSetters)) {
             Copy copy = Objects.requireNonNull(copies.get(entity));
             save(copy, savedByCall.contains(entity) ? copy.asReturned : stateOf(entity));
@@ -117,7 +140,7 @@ final class HeldEntities {
 
     private void save(Copy copy, Map<String, Object> state) {
         if (!state.equals(copy.asSaved)) {
-            inOwnCommand.accept(() -> write(copy, state));
+            writeBack.accept(() -> write(copy, state));
             copy.asSaved = state;
         }
     }
@@ -132,14 +155,7 @@ final class HeldEntities {
         }
         Map<String, Object> before = stateOf(current);
         for (String property : differences(copy.asSaved, state)) {
-            Object value = state.get(property);
-            if (property.endsWith("Count") // other calls may have counted variables or links too
-                    && value instanceof Integer counted
-                    && copy.asSaved.get(property) instanceof Integer from
-                    && before.get(property) instanceof Integer total) {
-                value = total + counted - from;
-            }
-            set(current, property, value);
+            set(current, property, state.get(property));
         }
         if (current instanceof HasRevision row
                 && copy.entity instanceof HasRevision held
@@ -154,7 +170,7 @@ final class HeldEntities {
      * take an earlier {@code claim} for another transaction's change.
      */
     void refreshTasksOf(Command<?> command) {
-        for (Object task : tasksSavedBy(command)) {
+        for (Object task : Commands.tasksSavedBy(command)) {
             Copy copy = copies.get(task);
             Entity current = copy == null ? null : revisions.reload(copy.entity);
             if (copy != null && current != null) {
@@ -166,17 +182,6 @@ final class HeldEntities {
                 copy.entity.setOriginalPersistentState(current.getPersistentState());
             }
         }
-    }
-
-    /** Compares names, because the process engine and the case engine each have these commands. */
-    private static Collection<?> tasksSavedBy(Command<?> command) {
-        String name = command.getClass().getName();
-        if (name.startsWith("org.flowable.") && name.endsWith(".SaveTaskCmd")) {
-            return Collections.singleton(Fields.of(command).getValue("task"));
-        } else if (name.startsWith("org.flowable.") && name.endsWith(".BulkSaveTasksCmd")) {
-            return Objects.requireNonNullElse((Collection<?>) Fields.of(command).getValue("taskEntities"), List.of());
-        }
-        return List.of();
     }
 
     private static void set(Entity entity, String property, @Nullable Object value) {
@@ -205,12 +210,20 @@ final class HeldEntities {
             properties.forEach((name, value) -> state.put(name.toString(), value));
             state.remove("forcedUpdate"); // not a column
         }
+        if (entity instanceof TaskEntityImpl) {
+            state.put(ASSIGNMENTS, Fields.of(entity).getValue(ASSIGNMENTS));
+        } else if (entity instanceof ExecutionEntity execution) {
+            state.put("transient", execution.getTransientVariablesLocal()); // can't be saved, so a change fails
+        }
         return state;
     }
 
     private static Set<String> differences(Map<String, Object> one, Map<String, Object> other) {
         Set<String> properties = new HashSet<>(Sets.union(one.keySet(), other.keySet()));
         properties.removeIf(property -> Objects.equals(one.get(property), other.get(property)));
+        if (properties.remove(ASSIGNMENTS)) {
+            properties.add("assignee");
+        }
         return properties;
     }
 

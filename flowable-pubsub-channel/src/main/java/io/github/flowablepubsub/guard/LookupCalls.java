@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.support.CloseListener;
 import io.github.flowablepubsub.support.Texts;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.flowable.common.engine.api.FlowableTaskAlreadyClaimedException;
@@ -25,8 +26,9 @@ public final class LookupCalls {
     private final CommandContext delivery = Context.getCommandContext();
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
-    private final HeldValues values = new HeldValues(revisions, this::inOwnCommand);
-    private final HeldEntities entities = new HeldEntities(revisions, this::inOwnCommand);
+    private final HeldValues values = new HeldValues(revisions, this::writeBack);
+    private final HeldEntities entities = new HeldEntities(revisions, this::writeBack);
+    private final WriteBacks writeBacks = new WriteBacks();
     private final TriggerCheck triggers;
 
     /**
@@ -38,7 +40,7 @@ public final class LookupCalls {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
         // The first call detaches the variables that a hook has read.
-        HeldValues.takeTrackers(delivery).forEach(tracker -> tracker.closing(delivery));
+        TrackedValue.saveAllOf(delivery);
     }
 
     /**
@@ -75,6 +77,7 @@ public final class LookupCalls {
         noteLazyLoads();
         entities.saveAtEnd();
         values.saveAtEnd();
+        writeBacks.requireNoneUndone();
     }
 
     private final class InLookup implements EngineCalls.Guard {
@@ -120,7 +123,7 @@ public final class LookupCalls {
             return failures.recordingFailure(() -> {
                 noteLazyLoads();
                 entities.saveBefore(command);
-                values.save();
+                values.saveBefore(command);
                 return inOwnCommand(() -> {
                     triggers.check(command);
                     entities.refreshTasksOf(command);
@@ -134,7 +137,10 @@ public final class LookupCalls {
         try {
             T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
             EndedBranches.updateTheirScopes();
-            entities.noteResult(command, result);
+            afterFlush(flushed -> {
+                entities.noteCall(cache, command, result);
+                values.noteCall(flushed, command, result);
+            });
             return result;
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {
@@ -154,9 +160,10 @@ public final class LookupCalls {
         }
     }
 
-    private void inOwnCommand(Runnable work) {
+    private void writeBack(Runnable work) {
         boolean unused = inOwnCommand(() -> {
             work.run();
+            afterFlush(flushed -> writeBacks.note(cache));
             return true;
         });
     }
@@ -164,20 +171,20 @@ public final class LookupCalls {
     private <T> T inOwnCommand(Supplier<T> work) {
         return NestedCommand.call(
                 () -> {
-                    Context.getCommandContext().addCloseListener(new CloseListener() {
-                        @Override
-                        public void afterSessionsFlush(CommandContext flushed) {
-                            values.noteCall(flushed);
-                        }
-                    });
                     T result = work.get();
                     revisions.requireCurrentIfChanged();
                     return result;
                 },
-                flushed -> {
-                    revisions.note(flushed);
-                    entities.noteCall(flushed);
-                });
+                revisions::note);
+    }
+
+    private static void afterFlush(Consumer<CommandContext> work) {
+        Context.getCommandContext().addCloseListener(new CloseListener() {
+            @Override
+            public void afterSessionsFlush(CommandContext flushed) {
+                work.accept(flushed);
+            }
+        });
     }
 
     /** Between two calls, the getters of returned entities load into the delivery's own command. */

@@ -16,6 +16,7 @@
  *   <li>{@code EndedBranches} extends it to the scope of an ended branch.
  *   <li>{@code HeldValues} saves the lists and JSON values that an action changes in place.
  *   <li>{@code HeldEntities} does the same for tasks and other entities.
+ *   <li>{@code WriteBacks} checks that no savepoint has undone what those two have saved.
  *   <li>{@code PendingContinuations} makes a message early while its token's job is pending.
  *   <li>{@code TriggerCheck} refuses a trigger whose token has moved, or whose job is pending.
  * </ul>

@@ -203,19 +203,85 @@ abstract class InPlaceChangesContract extends LookupFixture {
     }
 
     @Test
-    void aListThatIsRefilledForAnotherOrderFailsTheDelivery() {
+    void aListMayBeRefilledForTheNextStart() {
         lab.node.deployProcess(Models.chain(name, SHIP));
+        List<String> instances = new CopyOnWriteArrayList<>();
         deliverBy(() -> {
             List<String> items = new ArrayList<>();
-            for (String order : List.of("a", "b")) {
+            for (String item : List.of("a", "b")) {
                 items.clear();
-                items.add(order);
-                runtime.startProcessInstanceByKey(name, order, Map.of("items", items));
+                items.add(item);
+                assertThat(lab.tasksOf(name)).isEqualTo(instances.size());
+                instances.add(lab.startProcess(name, Map.of("items", items)));
             }
         });
 
-        assertThat(send("paid", "PARKED").error()).contains("Pass a new object");
-        assertThat(lab.tasksOf(name)).isZero();
+        send("paid", "DONE");
+
+        assertThat(instances)
+                .map(order -> runtime.getVariable(order, "items"))
+                .containsExactly(List.of("a"), List.of("b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, DONE", "false, PARKED"})
+    void aChangedListMustBeSetBeforeAnotherVariableGetsIt(boolean sets, String state) {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            List<String> own = new ArrayList<>();
+            runtime.setVariable(instance, "items", own);
+            own.add("b");
+            if (sets) {
+                runtime.setVariable(instance, "items", own);
+            }
+            runtime.setVariable(instance, "copy", own);
+        });
+
+        String error = send("paid", state).error();
+
+        assertThat(items()).containsExactly(sets ? "b" : "a");
+        assertThat(String.valueOf(error)).contains(sets ? "null" : "Pass a new object");
+    }
+
+    @Test
+    void aListIsSavedAfterAnEqualCopyWasSet() {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            List<String> items = items();
+            runtime.setVariables(instance, runtime.getVariables(instance));
+            items.add("b");
+        });
+
+        send("paid", "DONE");
+
+        assertThat(items()).containsExactly("a", "b");
+    }
+
+    @Test
+    void anOlderCopyOverwritesNoChangeInPlace() {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            Map<String, Object> older = runtime.getVariables(instance);
+            items().add("b");
+            runtime.setVariables(instance, older);
+        });
+
+        assertThat(send("paid", "PARKED").error()).contains("outdated value of the variable items");
+    }
+
+    @Test
+    void aSetterMayUndoAClaim() {
+        startWithItems(SHIP);
+        deliverBy(() -> {
+            Task task = task();
+            tasks.claim(task.getId(), "sales");
+            task.setAssignee(null);
+            tasks.saveTask(task);
+        });
+
+        send("paid", "DONE");
+
+        assertThat(task().getAssignee()).isNull();
     }
 
     @Test
@@ -297,11 +363,19 @@ abstract class InPlaceChangesContract extends LookupFixture {
                 .isEqualTo(Map.of("sum", 2, "added", true, "note", "new", "items", List.of("b")));
     }
 
-    @Test
-    void aChangeThatCannotBeSavedFailsTheDelivery() {
+    @ParameterizedTest
+    @ValueSource(strings = {"another type", "transient", "added meanwhile"})
+    void aChangeThatCannotBeSavedFailsTheDelivery(String change) {
         lab.node.deployProcess(Models.chain(name, SHIP));
-        deliverBy(() -> ((DelegateExecution) runtime.startProcessInstanceByKey(name, Map.of("sum", 1)))
-                .setVariable("sum", "another type"));
+        deliverBy(() -> {
+            var started = (DelegateExecution) runtime.startProcessInstanceByKey(name, Map.of("sum", 1));
+            runtime.setVariable(started.getId(), "added", 1);
+            switch (change) {
+                case "another type" -> started.setVariable("sum", "text");
+                case "transient" -> started.setTransientVariable("sum", 2);
+                default -> started.setVariable("added", 2);
+            }
+        });
 
         assertThat(send("paid", "PARKED").error()).contains("can't be saved", "setVariable");
     }

@@ -215,6 +215,28 @@ class InnerTransactionTest {
         assertThat(rollbacks).hasValue(1);
     }
 
+    @Test
+    void aSavepointThatUndoesAChangeInPlaceFailsTheAttempt() {
+        runtime.setVariable(token, "note", new StringBuilder("placed"));
+        TransactionTemplate savepoint = requiresNew();
+        savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+        AtomicBoolean first = new AtomicBoolean(true);
+        shop.code = () -> {
+            runtime.getVariable(token, "note", StringBuilder.class).append(", paid");
+            savepoint.executeWithoutResult(status -> {
+                runtime.getVariable(token, "auftragId");
+                if (first.getAndSet(false)) {
+                    status.setRollbackOnly();
+                }
+            });
+            runtime.trigger(token);
+        };
+
+        deliverAndShipOnce("action");
+
+        assertThat(runtime.getVariable(token, "note")).hasToString("placed, paid");
+    }
+
     private TransactionTemplate requiresNew() {
         TransactionTemplate inner = new TransactionTemplate(node.getBean(PlatformTransactionManager.class));
         inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
