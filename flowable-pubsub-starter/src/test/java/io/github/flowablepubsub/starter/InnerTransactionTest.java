@@ -217,12 +217,12 @@ class InnerTransactionTest {
 
     @Test
     void aSavepointThatUndoesAChangeInPlaceFailsTheAttempt() {
-        runtime.setVariable(token, "note", new StringBuilder("placed"));
+        runtime.setVariable(token, "payments", new AtomicInteger());
         TransactionTemplate savepoint = requiresNew();
         savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
         AtomicBoolean first = new AtomicBoolean(true);
         shop.code = () -> {
-            runtime.getVariable(token, "note", StringBuilder.class).append(", paid");
+            runtime.getVariable(token, "payments", AtomicInteger.class).incrementAndGet();
             savepoint.executeWithoutResult(status -> {
                 runtime.getVariable(token, "auftragId");
                 if (first.getAndSet(false)) {
@@ -234,7 +234,7 @@ class InnerTransactionTest {
 
         deliverAndShipOnce("action");
 
-        assertThat(runtime.getVariable(token, "note")).hasToString("placed, paid");
+        assertThat(runtime.getVariable(token, "payments")).hasToString("1");
     }
 
     private TransactionTemplate requiresNew() {
