@@ -32,6 +32,9 @@ final class GeneratedAction {
     private final List<String> steps = new ArrayList<>();
     private final String deployment;
 
+    /** Whether a call has failed after one of its steps, as a called process does under a suspended caller. */
+    boolean caughtHalfDoneCall;
+
     /** Deploys the model, which calls {@link #step} through the bean {@code step}. */
     GeneratedAction(ProcessEngine engine, int seed) {
         this.engine = engine;
@@ -107,6 +110,7 @@ final class GeneratedAction {
             }
             return "call " + kind;
         } catch (FlowableException e) {
+            caughtHalfDoneCall |= !steps.isEmpty();
             return "call " + kind + " refused with " + e.getClass().getSimpleName();
         }
     }
@@ -187,7 +191,7 @@ final class GeneratedAction {
         return journal;
     }
 
-    private String stateOf(String order) {
+    String stateOf(String order) {
         long known = engine.getHistoryService()
                 .createHistoricProcessInstanceQuery()
                 .processInstanceBusinessKey(order)
