@@ -142,7 +142,6 @@ abstract class LateJobContract {
     @Test
     void aLockedJobKeepsItsAgeWhenTheLockExpires() {
         String instance = order(BOOK);
-        jobs.executeCommand(new AcquireJobsCmd(engine.getAsyncExecutor()));
         lockInstance(instance);
         assertThat(pending(instance))
                 .extracting(PendingJob::lock, PendingJob::lockedUntil)
@@ -186,7 +185,7 @@ abstract class LateJobContract {
     void theInstancesLockDoesNotExplainANonExclusiveJob() {
         String instance = order(BOOK);
         lockInstance(instance);
-        lab.inbox.sql("update ACT_RU_JOB set EXCLUSIVE_ = false");
+        lab.inbox.sql("update ACT_RU_JOB set EXCLUSIVE_ = false, LOCK_OWNER_ = null, LOCK_EXP_TIME_ = null");
 
         assertThat(pending(instance).lock()).isEqualTo(Lock.NONE);
     }
@@ -269,7 +268,9 @@ abstract class LateJobContract {
         return jobs.createJobQuery().processInstanceId(instance).singleResult();
     }
 
+    /** Locks the job and then its instance, as an executor does. The instance's lock expires with the job's. */
     private void lockInstance(String instance) {
+        jobs.executeCommand(new AcquireJobsCmd(engine.getAsyncExecutor()));
         jobs.executeCommand(new LockExclusiveJobCmd(jobOf(instance), jobService));
     }
 
