@@ -3,7 +3,6 @@ package io.github.flowablepubsub.guard;
 import java.util.ArrayList;
 import java.util.List;
 import org.flowable.common.engine.impl.db.HasRevision;
-import org.flowable.common.engine.impl.persistence.cache.CachedEntity;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
 import org.flowable.engine.impl.util.CommandContextUtil;
@@ -19,7 +18,7 @@ final class WriteBacks {
     void note(EntityCache flushed) {
         flushed.getAllCachedEntities().values().stream()
                 .flatMap(ofClass -> ofClass.values().stream())
-                .filter(CachedEntity::hasChanged)
+                .filter(cached -> !cached.getEntity().isInserted() && cached.hasChanged())
                 .forEach(cached -> updated.add(cached.getEntity()));
     }
 

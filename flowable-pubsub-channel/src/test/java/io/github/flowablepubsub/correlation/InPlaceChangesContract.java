@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.common.engine.impl.util.ReflectUtil;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.task.api.Task;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that what an action changes in a returned value or task is saved, or else fails the delivery. */
@@ -267,6 +269,18 @@ abstract class InPlaceChangesContract extends LookupFixture {
         });
 
         assertThat(send("paid", "PARKED").error()).contains("outdated value of the variable items");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FULL"})
+    void aListIsSavedAtAnyHistoryLevel(HistoryLevel level) {
+        configuration.setHistoryLevel(level);
+        startWithItems(SHIP);
+        deliverBy(() -> items().add("b"));
+
+        send("paid", "DONE");
+
+        assertThat(items()).containsExactly("a", "b");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
@@ -132,6 +133,7 @@ abstract class LookupFixture {
         lab.node.events().deleteDeployment(channelDeployment);
         configuration.setEnableExecutionRelationshipCounts(true);
         configuration.setEnableEagerExecutionTreeFetching(false);
+        configuration.setHistoryLevel(HistoryLevel.AUDIT);
     }
 
     @AfterAll
