@@ -24,6 +24,7 @@ import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Causes;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.StackFrames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,17 +103,12 @@ final class RepairProtocol {
      * @param committed reports the change, before the relay is notified of it
      */
     RepairResult run(Seen seen, Duration timeout, boolean inLane, Work work, Consumer<Changed> committed) {
-        return runReportingFailure(seen, timeout, inLane, work, committed, failure -> {});
+        return runReportingFailure(seen, timeout, inLane, work, committed, "not changed");
     }
 
-    /** Does what {@link #run} does, and passes on the failure that ends the last try. A refusal is no failure. */
+    /** Does what {@link #run} does. After a failure, the log says that the message was {@code notDone}. */
     RepairResult runReportingFailure(
-            Seen seen,
-            Duration timeout,
-            boolean inLane,
-            Work work,
-            Consumer<Changed> committed,
-            Consumer<Throwable> onFailure) {
+            Seen seen, Duration timeout, boolean inLane, Work work, Consumer<Changed> committed, String notDone) {
         long deadline = System.nanoTime() + timeout.toNanos();
         int tries = 0;
         int races = 0;
@@ -137,8 +133,7 @@ final class RepairProtocol {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
                 if (!classifier.isWorthAnotherTry(failure, false) || ++races == LostRaces.MAX_TRIES) {
-                    onFailure.accept(failure);
-                    return failed(seen, failure);
+                    return failed(seen, failure, notDone);
                 }
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
@@ -255,7 +250,7 @@ final class RepairProtocol {
         return Objects.requireNonNull(session.operators().message(row.id()));
     }
 
-    private RepairResult failed(Seen seen, Throwable failure) {
+    private RepairResult failed(Seen seen, Throwable failure, String notDone) {
         if (DatabaseFailures.isTransient(classifier.kind(failure))) {
             log.debug("An operator's change of row {} failed", seen.id(), failure);
             return new Busy(
@@ -263,6 +258,8 @@ final class RepairProtocol {
                     "The database failed (" + DatabaseFailures.summary(failure)
                             + "); if that was at the commit, the change may have been saved: reload the message");
         }
+        // An exception's message may quote the body, so only its name and its frames are logged.
+        log.warn("Message {} (row {}): {}{}", notDone, seen.id(), Causes.names(failure), StackFrames.of(failure));
         log.debug("The process failed at what an operator delivered, row {}", seen.id(), failure);
         return new Refused(
                 seen.id(),

@@ -222,6 +222,23 @@ class ReceiverChoiceTest {
     }
 
     @Test
+    void aFailedRetryLogsItsFramesToo() {
+        lab.startOrder("steps", "c9");
+        lab.startOrder("steps", "c9");
+        Seen seen = ambiguous("step", "c9");
+        lab.inbox.sql("alter table FLW_PUBSUB_AUDIT add constraint CLOSED check (false) not valid");
+
+        try (LogLines log = new LogLines()) {
+            assertThat(service().retry(seen, "operator")).asString().contains("the log has its stack frames");
+
+            assertThat(log.all())
+                    .anyMatch(line -> line.startsWith("WARN Message not changed") && line.contains("\n\tat "));
+        } finally {
+            lab.inbox.sql("alter table FLW_PUBSUB_AUDIT drop constraint CLOSED");
+        }
+    }
+
+    @Test
     void theReceiverOfAPlainBpmnMessageCanBeChosen() {
         String chosen = lab.startOrder("plain", "c7");
         String other = lab.startOrder("plain", "c7");
