@@ -205,6 +205,7 @@ final class NamesProbe {
         String send =
                 http.get(INBOX + "/sends/unsent", page).at("/unsent/0/job").asText();
         http.post(INBOX + "/sends/" + send + "/retry", Map.of("instance", instance));
+        http.get(INBOX + "/jobs/late", page);
         String group = http.get(INBOX + "/jobs/failed", page).at("/groups/0/id").asText();
         String job = http.get(INBOX + "/jobs/group", with(page, Map.of("q", group)))
                 .at("/retryable/0")
