@@ -62,7 +62,10 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
             user = name;
             MariaDbServer.createUser(name).forEach(this::update);
         }
-        return pool(new Connections(kind, named, user, hostile));
+        PooledDataSource pool = pool(new Connections(kind, named, user, hostile));
+        // Flowable never returns a connection that is dead when it opens a session, so this pool must reclaim it.
+        pool.setPoolMaximumCheckoutTime(20_000);
+        return pool;
     }
 
     private PooledDataSource pool(UnpooledDataSource connections) {
