@@ -53,8 +53,13 @@ public final class InboxBench implements AutoCloseable {
 
     InboxBench(Database database) {
         this.database = database;
+        var pool = database.pool();
+        // A full pool reclaims overdue connections, which would release the lock that a test holds on purpose.
+        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         this.node = Node.start(
-                database, Node.settings("127.0.0.1:9").setRelayEnabled(false).setSweepInterval(Duration.ofHours(1)));
+                database,
+                Node.settings("127.0.0.1:9").setRelayEnabled(false).setSweepInterval(Duration.ofHours(1)),
+                configuration -> configuration.setDataSource(pool));
         // Keep the node from creating or deleting dead-letter jobs for the tests' rows in the background.
         node.pubsub.stop();
         var engine = (ProcessEngineConfigurationImpl) node.engine.getProcessEngineConfiguration();

@@ -62,10 +62,7 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
             user = name;
             MariaDbServer.createUser(name).forEach(this::update);
         }
-        PooledDataSource pool = pool(new Connections(kind, named, user, hostile));
-        // Flowable never returns a connection that is dead when it opens a session, so this pool must reclaim it.
-        pool.setPoolMaximumCheckoutTime(20_000);
-        return pool;
+        return pool(new Connections(kind, named, user, hostile));
     }
 
     private PooledDataSource pool(UnpooledDataSource connections) {
@@ -77,8 +74,6 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
         };
         pool.setPoolMaximumActiveConnections(hostile ? Hostility.CONNECTIONS : CONNECTIONS);
         pool.setPoolMaximumIdleConnections(CONNECTIONS);
-        // A full pool would reclaim a connection after 20 s. That hides deadlocks, and releases a test's locks.
-        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         if (hostile) {
             pool.setDefaultTransactionIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
         }
