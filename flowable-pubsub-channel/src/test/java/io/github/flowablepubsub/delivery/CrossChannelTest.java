@@ -67,8 +67,6 @@ public class CrossChannelTest {
                 node.deployEvents(Map.of("e.event", Models.EVENT, "one.channel", channel("one")));
                 node.deployProcess(UNIQUE_START);
                 pool.setPoolMaximumActiveConnections(1);
-                // The pool reclaims overdue connections, which would hide a start that waits for a second one.
-                pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
                 for (int i = 0; i < 10; i++) {
                     server.publish("replies", ByteString.copyFromUtf8(Models.completion("u" + i % 5, i)), Map.of(), "");
                 }

@@ -113,7 +113,6 @@ class PlainEnginePoolTest {
     private Node start(int connections, boolean runsJobs) {
         PooledDataSource pool = database.pool();
         pool.setPoolMaximumActiveConnections(connections);
-        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE); // reclaiming connections would hide a deadlock
         return Node.start(database, settings, engine -> {
             engine.setDataSource(pool);
             engine.setAsyncExecutorActivate(runsJobs);

@@ -87,7 +87,6 @@ public final class BillingLab implements AutoCloseable {
     public BillingLab(UnaryOperator<PubSubSettings> settings) {
         PooledDataSource pool = database.pool();
         pool.setPoolMaximumActiveConnections(10);
-        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         node = Node.start(database, settings.apply(Node.settings(server.endpoint())), engine -> {
             engine.setDataSource(pool);
             engine.setIdGenerator(new StrongUuidGenerator());

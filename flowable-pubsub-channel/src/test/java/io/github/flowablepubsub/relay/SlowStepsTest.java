@@ -64,7 +64,6 @@ class SlowStepsTest {
     private void start(int connections, UnaryOperator<PubSubSettings> settings) {
         PooledDataSource pool = database.pool();
         pool.setPoolMaximumActiveConnections(connections);
-        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         node = Node.start(database, settings.apply(Node.settings(server.endpoint())), engine -> {
             engine.setDataSource(pool);
             engine.setBeans(Map.of("service", (JavaDelegate) this::callService));

@@ -54,7 +54,7 @@ public final class InboxBench implements AutoCloseable {
     InboxBench(Database database) {
         this.database = database;
         var pool = database.pool();
-        // A full pool reclaims overdue connections, which would release the lock that a test holds on purpose.
+        // A hostile pool reclaims overdue connections, which would release the lock that a test holds on purpose.
         pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
         this.node = Node.start(
                 database,

@@ -28,8 +28,6 @@ final class CountingPool extends PooledDataSource {
         setPoolMaximumActiveConnections(CONNECTIONS);
         pool = database.pool();
         pool.setPoolMaximumActiveConnections(CONNECTIONS);
-        // By default, the pool would reclaim the connection of a hanging step.
-        pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
     }
 
     long statements() {

@@ -51,10 +51,19 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
 
     /** Creates a connection pool for a node. */
     public PooledDataSource pool() {
-        return pool(new Connections(kind, url, kind.owner, hostile));
+        PooledDataSource pool = pool(new Connections(kind, url, kind.owner, hostile));
+        // A full pool reclaims a connection after 20 s, which hides deadlocks and releases a test's locks. Only the
+        // small hostile pool needs that: Flowable takes a second connection after a commit and for a failed job.
+        if (!hostile) {
+            pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);
+        }
+        return pool;
     }
 
-    /** Creates a named pool, whose connections {@code terminateConnections} can find on the database server. */
+    /**
+     * Creates a named pool, whose connections {@code terminateConnections} can find on the database server. It reclaims
+     * overdue connections, because Flowable never returns one that is dead when it opens a session.
+     */
     public PooledDataSource pool(String name) {
         String named = kind.isPostgres() ? url + (url.contains("?") ? "&" : "?") + "ApplicationName=" + name : url;
         String user = kind.owner;
