@@ -18,6 +18,8 @@ interface Contract {
         NACKED_MESSAGE_NOT_FIRST,
         /** After its first nack, a message is redelivered immediately, despite a retry policy. */
         FIRST_RETRY_NOT_DELAYED,
+        /** A backoff counts the ticks of a one-second timer, so its length varies by up to a second. */
+        BACKOFF_COUNTS_TICKS,
         /**
          * With exactly-once delivery, a streaming pull does not confirm the acks that the client sends on the stream.
          */

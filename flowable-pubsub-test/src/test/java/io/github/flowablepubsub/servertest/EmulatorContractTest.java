@@ -58,6 +58,7 @@ class EmulatorContractTest
                 Gap.SUCCESSORS_NOT_REDELIVERED,
                 Gap.NACKED_MESSAGE_NOT_FIRST,
                 Gap.FIRST_RETRY_NOT_DELAYED,
+                Gap.BACKOFF_COUNTS_TICKS,
                 Gap.STREAM_DOES_NOT_CONFIRM,
                 Gap.SEEK_DROPS_WHAT_IT_ACKS);
         if (running().isOlderThan(0, 8, 32)) {

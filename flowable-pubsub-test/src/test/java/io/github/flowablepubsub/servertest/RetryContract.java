@@ -22,12 +22,17 @@ interface RetryContract extends Contract {
         try (Clients clients = new Clients(endpoint())) {
             Pulls pulls = new Pulls(clients, clients.subscription(settings -> settings.setRetryPolicy(policy(1, 2))));
             clients.publish(message("a"));
+            long start = System.nanoTime();
             List<Redelivery> redeliveries = nack(pulls, 4);
-            assertThat(redeliveries.subList(1, 4)).allSatisfy(redelivery -> {
-                assertThat(redelivery.receivedAfter()).isGreaterThan(Duration.ofMillis(1700));
+            // The last three delays take 2 seconds each. Counting ticks saves less than a second in total.
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(5));
+            for (Redelivery redelivery : redeliveries.subList(1, 4)) {
+                if (!gaps().contains(Gap.BACKOFF_COUNTS_TICKS)) {
+                    assertThat(redelivery.receivedAfter()).isGreaterThan(Duration.ofMillis(1700));
+                }
                 // Without a maximum backoff, the last delay would be 8 seconds.
                 assertThat(redelivery.withheldFor()).isLessThan(Duration.ofMillis(3900));
-            });
+            }
             assumeWithout(Gap.FIRST_RETRY_NOT_DELAYED);
             assertThat(redeliveries.get(0).receivedAfter()).isGreaterThan(Duration.ofMillis(900));
         }
