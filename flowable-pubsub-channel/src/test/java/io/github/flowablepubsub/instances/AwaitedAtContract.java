@@ -357,7 +357,8 @@ abstract class AwaitedAtContract {
         eventually(
                 "the status names it",
                 () -> lab.node.pubsub.instanceStatus().notCounted().equals(List.of(name)));
-        assertThat(lab.node.pubsub.instanceStatus().overdue()).containsEntry(name, 0L);
+        // A check that overlaps the deployment may name the channel before it has a count for it.
+        eventually("its count is zero", () -> overdueOn(lab.node) == 0);
     }
 
     @Test

@@ -106,10 +106,12 @@ class LookupOverdueTest {
     void healthReportsAChannelWithoutAwaitedAtAsNotCounted() {
         deployChannel(channel.replaceAll("\"awaitedAt\".*", "").replace(", \"expectWithin\": \"P2D\"", ""));
 
-        soon().until(() -> health.details().containsKey("notCounted"));
-
-        assertThat(health.details().get("notCounted").toString()).contains("orders=", "add awaitedAt");
-        assertThat(health.details().get("overdueInstances")).isEqualTo(Map.of("orders", 0L));
+        // A check that overlaps the deployment may name the channel before it has a count for it.
+        soon().untilAsserted(() -> {
+            Map<?, ?> details = health.details();
+            assertThat(details.get("notCounted")).asString().contains("orders=", "add awaitedAt");
+            assertThat(details.get("overdueInstances")).isEqualTo(Map.of("orders", 0L));
+        });
     }
 
     private Trend awaitOverdue(double instances) {
