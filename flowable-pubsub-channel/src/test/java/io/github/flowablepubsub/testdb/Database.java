@@ -52,7 +52,7 @@ public record Database(TestDatabase kind, String url, boolean hostile) {
     /** Creates a connection pool for a node. */
     public PooledDataSource pool() {
         PooledDataSource pool = pool(new Connections(kind, url, kind.owner, hostile));
-        // A full pool reclaims a connection after 20 s, which hides deadlocks and releases a test's locks. Only the
+        // A full pool reclaims a connection after 20 s, which hides deadlocks and releases a test's locks. But the
         // small hostile pool needs that: Flowable takes a second connection after a commit and for a failed job.
         if (!hostile) {
             pool.setPoolMaximumCheckoutTime(Integer.MAX_VALUE);

@@ -24,7 +24,8 @@ interface RetryContract extends Contract {
             clients.publish(message("a"));
             long start = System.nanoTime();
             List<Redelivery> redeliveries = nack(pulls, 4);
-            // The last three delays take 2 seconds each. Counting ticks saves less than a second in total.
+            // The last three delays take 2 seconds each. The emulator redelivers on one-second ticks, which
+            // shortens their sum by less than a second.
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(5));
             for (Redelivery redelivery : redeliveries.subList(1, 4)) {
                 if (!gaps().contains(Gap.BACKOFF_COUNTS_TICKS)) {
