@@ -87,7 +87,8 @@ final class OrderListener implements ReceiverLookup {
                         .processInstanceBusinessKey(order, true)
                         .activityId("wait")
                         .singleResult())
-                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+                .map(waiting ->
+                        Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
     }
 
     private static String orderOf(String body) {

@@ -17,7 +17,7 @@ import java.util.Optional;
  *                     .processInstanceBusinessKey((String) message.fields().get("orderId"), true)
  *                     .activityId("awaitSignature")
  *                     .singleResult())
- *             .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+ *             .map(waiting -> Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
  * }
  * }</pre>
  */

@@ -60,7 +60,7 @@ public final class LookupCalls {
         if (guard.hasChangedAnInstance()) {
             throw new LookupMistakeException(FailureText.lookup(expression)
                     + " changed an instance, and was rolled back. A look-up must only read, because it is called"
-                    + " again: move the change into the action of Delivery.to or Delivery.of");
+                    + " again: move the change into the action of Delivery.toInstance or Delivery.withoutInstance");
         }
         guard.failures.requireNone();
         return answer;

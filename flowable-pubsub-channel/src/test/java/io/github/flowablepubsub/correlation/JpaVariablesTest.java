@@ -43,7 +43,7 @@ class JpaVariablesTest {
                 new Configuration().addAnnotatedClass(Invoice.class).setProperty("hibernate.hbm2ddl.auto", "create");
         hibernate.getProperties().put("hibernate.connection.datasource", database.source());
         JavaDelegate book = execution -> execution.getVariable("invoice", Invoice.class).bookings++;
-        ReceiverLookup lookup = message -> Optional.of(Delivery.of(() -> runtime.createExecutionQuery()
+        ReceiverLookup lookup = message -> Optional.of(Delivery.withoutInstance(() -> runtime.createExecutionQuery()
                 .activityId("wait")
                 .list()
                 .forEach(token -> runtime.trigger(token.getId()))));

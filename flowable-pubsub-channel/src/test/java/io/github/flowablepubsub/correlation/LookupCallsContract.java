@@ -116,7 +116,7 @@ abstract class LookupCallsContract extends InPlaceChangesContract {
         Runnable rival =
                 how.equals("moves") ? () -> runtime.trigger(token) : () -> runtime.deleteProcessInstance(instance, "");
         lookup = message -> byActivity(message)
-                .map(found -> Delivery.to(instance, () -> {
+                .map(found -> Delivery.toInstance(instance, () -> {
                     CompletableFuture.runAsync(rival).join();
                     ignoringFailure(found.action());
                 }));

@@ -34,7 +34,7 @@ class LookupDifferentialTest {
 
     private volatile GeneratedAction action;
     private final JavaDelegate step = execution -> action.step(execution);
-    private final ReceiverLookup lookup = message -> Optional.of(Delivery.of(action::run));
+    private final ReceiverLookup lookup = message -> Optional.of(Delivery.withoutInstance(action::run));
     private final Lab lab = Lab.start(
             TestDatabase.H2.create(),
             Map.of("lookup", lookup, "step", step),

@@ -34,7 +34,8 @@ class LookupErrorsTest {
     private final Map<Object, Object> beans = Map.of(
             "orders", (ReceiverLookup) message -> Optional.of(Billing.book(Delivery.class)),
             "forgetful", (ReceiverLookup) message -> null,
-            "acting", (ReceiverLookup) message -> Optional.of(Delivery.of(() -> Billing.book(Object.class))),
+            "acting",
+                    (ReceiverLookup) message -> Optional.of(Delivery.withoutInstance(() -> Billing.book(Object.class))),
             "hanging",
                     (ReceiverLookup) message -> {
                         Billing.waitFor(released);

@@ -151,11 +151,11 @@ abstract class LookupFixture {
     }
 
     Delivery trigger(Execution token) {
-        return Delivery.to(token.getProcessInstanceId(), () -> runtime.trigger(token.getId()));
+        return Delivery.toInstance(token.getProcessInstanceId(), () -> runtime.trigger(token.getId()));
     }
 
     void deliverBy(Runnable action) {
-        lookup = message -> Optional.of(Delivery.of(action));
+        lookup = message -> Optional.of(Delivery.withoutInstance(action));
     }
 
     void breakBilling() {

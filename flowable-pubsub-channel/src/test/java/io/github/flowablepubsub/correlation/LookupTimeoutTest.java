@@ -102,7 +102,7 @@ class LookupTimeoutTest {
         ReceiverLookup lookup = message -> {
             if (message.eventKey().equals("paid")) {
                 newerLookup.run();
-                return Optional.of(Delivery.of(action));
+                return Optional.of(Delivery.withoutInstance(action));
             } else if (olderWaits.get()) {
                 olderLookup.run();
             }

@@ -94,7 +94,7 @@ abstract class AwaitedAtContract {
                 .activityId("sign")
                 .singleResult();
         return Optional.ofNullable(token)
-                .map(found -> Delivery.to(found.getProcessInstanceId(), () -> runtime.trigger(found.getId())));
+                .map(found -> Delivery.toInstance(found.getProcessInstanceId(), () -> runtime.trigger(found.getId())));
     }
 
     @BeforeEach

@@ -47,7 +47,8 @@ class LookupOperationsTest {
                         .processInstanceBusinessKey((String) message.fields().get("auftragId"), true)
                         .activityId("wait")
                         .singleResult())
-                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+                .map(waiting ->
+                        Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
     }
 
     private JavaDelegate bill() {

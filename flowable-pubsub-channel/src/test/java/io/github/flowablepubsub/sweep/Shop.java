@@ -148,8 +148,8 @@ final class Shop implements AutoCloseable {
                         .processInstanceBusinessKey((String) message.fields().get("auftragId"), true)
                         .activityId(message.eventKey())
                         .singleResult())
-                .map(waiting ->
-                        Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId(), variables)));
+                .map(waiting -> Delivery.toInstance(
+                        waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId(), variables)));
     }
 
     private void recordMessage(DelegateExecution execution) {

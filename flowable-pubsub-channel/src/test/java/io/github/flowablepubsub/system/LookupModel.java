@@ -61,9 +61,9 @@ final class LookupModel implements ReceiverLookup {
     public Optional<Delivery> find(ReceivedMessage message) {
         Receiver receiver = Receiver.of(message.eventKey());
         Optional<Delivery> delivery = receiver.isStartEvent()
-                ? Optional.of(Delivery.of(action(message, () -> start(message))))
+                ? Optional.of(Delivery.withoutInstance(action(message, () -> start(message))))
                 : waiting(receiver, message)
-                        .map(task -> Delivery.to(
+                        .map(task -> Delivery.toInstance(
                                 task.getProcessInstanceId(), action(message, () -> trigger(task, message))));
         if (delivery.isPresent()) {
             application.lookUp(message.messageId(), field(message, "label"));

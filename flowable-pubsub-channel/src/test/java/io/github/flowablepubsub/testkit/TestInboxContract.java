@@ -89,7 +89,8 @@ abstract class TestInboxContract {
         return Optional.ofNullable(runtime.createExecutionQuery()
                         .activityId((String) message.fields().get("auftragId"))
                         .singleResult())
-                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+                .map(waiting ->
+                        Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
     }
 
     private String publishEarly(String channel, String receiveTask) {

@@ -60,7 +60,7 @@ class CaseLookupTest {
 
         @Bean
         ReceiverLookup claims(ApplicationContext app) {
-            return message -> Optional.of(Delivery.of(() -> {
+            return message -> Optional.of(Delivery.withoutInstance(() -> {
                 try {
                     app.getBean(CmmnRuntimeService.class)
                             .createCaseInstanceBuilder()

@@ -58,7 +58,7 @@ class InnerTransactionTest {
 
         @Override
         public Optional<Delivery> find(ReceivedMessage message) {
-            return Optional.of(Delivery.of(code));
+            return Optional.of(Delivery.withoutInstance(code));
         }
 
         @Override

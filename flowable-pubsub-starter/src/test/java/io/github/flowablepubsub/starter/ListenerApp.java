@@ -72,7 +72,8 @@ class ListenerApp {
             String orderId = (String) message.fields().get("orderId");
             OrderMessage order = OrderMessage.parse(message.body());
             if (order.type().equals("placed")) {
-                return Optional.of(Delivery.of(() -> startUnlessKnown(runtime, history, orderId, order.express())));
+                return Optional.of(
+                        Delivery.withoutInstance(() -> startUnlessKnown(runtime, history, orderId, order.express())));
             }
             Execution waiting = runtime.createExecutionQuery()
                     .processInstanceBusinessKey(orderId, true)
@@ -82,7 +83,7 @@ class ListenerApp {
                 return Optional.empty();
             }
             Runnable trigger = () -> runtime.trigger(waiting.getId(), Map.of("accepted", !order.rejected()));
-            return Optional.of(Delivery.to(waiting.getProcessInstanceId(), trigger));
+            return Optional.of(Delivery.toInstance(waiting.getProcessInstanceId(), trigger));
         };
     }
 

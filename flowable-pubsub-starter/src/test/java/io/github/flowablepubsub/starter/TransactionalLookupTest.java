@@ -72,7 +72,7 @@ class TransactionalLookupTest {
             }
             return waiting.stream()
                     .findFirst()
-                    .map(one -> Delivery.to(one.getProcessInstanceId(), () -> runtime.trigger(one.getId())));
+                    .map(one -> Delivery.toInstance(one.getProcessInstanceId(), () -> runtime.trigger(one.getId())));
         }
     }
 

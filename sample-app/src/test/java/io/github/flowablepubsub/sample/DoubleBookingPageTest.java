@@ -96,7 +96,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
                         .processInstanceBusinessKey((String) message.fields().get("id"), true)
                         .activityId("lookedUpWait")
                         .singleResult())
-                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+                .map(waiting ->
+                        Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
         start(
                 withoutStory(Map.of("book", book, "lookup", lookup)),
                 "--flowable.eventregistry.deploy-resources=false",

@@ -51,7 +51,8 @@ class LookupPageTest extends ConsoleFixture {
                         .processInstanceBusinessKey((String) message.fields().get("id"), true)
                         .activityId(message.eventKey())
                         .singleResult())
-                .map(waiting -> Delivery.to(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
+                .map(waiting ->
+                        Delivery.toInstance(waiting.getProcessInstanceId(), () -> runtime.trigger(waiting.getId())));
         start(
                 withoutStory(Map.of("lookup", lookup)),
                 "--flowable.eventregistry.deploy-resources=false",
