@@ -53,7 +53,9 @@ public final class DatabaseAdvice {
             return Optional.of(IDLE_TIMEOUT);
         } else if (DatabaseFailures.hasState(failure, "25P04")) {
             return Optional.of(TRANSACTION_TIMEOUT);
+        } else if (DatabaseFailures.losesPreparedStatements(failure)) {
+            return Optional.of(PREPARED_STATEMENTS);
         }
-        return DatabaseFailures.losesPreparedStatements(failure) ? Optional.of(PREPARED_STATEMENTS) : Optional.empty();
+        return SequenceClash.in(failure).map(SequenceClash::advice);
     }
 }

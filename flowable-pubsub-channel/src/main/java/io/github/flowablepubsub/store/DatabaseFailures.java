@@ -62,6 +62,9 @@ public final class DatabaseFailures {
     }
 
     private static FailureKind kindOf(Throwable link) {
+        if (SequenceClash.of(link).isPresent()) {
+            return FailureKind.INFRASTRUCTURE;
+        }
         FailureKind orElse = isPoolExhausted(link) ? FailureKind.INFRASTRUCTURE : FailureKind.PROCESS;
         return FailureRule.ALL.stream()
                 .filter(rule -> rule.matches(link))
@@ -178,17 +181,19 @@ public final class DatabaseFailures {
      * unique key (23), or its size (54).
      */
     public static boolean refusesValue(Throwable failure) {
-        return !isDuplicateKey(failure)
+        return !violatesUniqueKey(failure)
                 && Causes.chain(failure).stream()
                         .anyMatch(link -> state(link).matches("(22|23|54).*")
                                 || MYSQL_BAD_VALUE.contains(FailureRule.errorCode(link)));
     }
 
-    /**
-     * Whether a unique key was violated. MariaDB and MySQL have one SQLState for all constraints, so the vendor error
-     * code is checked.
-     */
+    /** Returns whether a statement's own values violated a unique key, unlike an id that the database generated. */
     public static boolean isDuplicateKey(Throwable failure) {
+        return violatesUniqueKey(failure) && SequenceClash.in(failure).isEmpty();
+    }
+
+    /** MariaDB and MySQL have one SQLState for all constraints, so the vendor error code is checked. */
+    private static boolean violatesUniqueKey(Throwable failure) {
         return Causes.chain(failure).stream()
                 .anyMatch(link -> state(link).equals("23505") || FailureRule.errorCode(link) == MYSQL_DUPLICATE_ENTRY);
     }

@@ -8,6 +8,8 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.ibatis.datasource.pooled.PooledDataSource;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /**
  * A node's connection pool that counts prepared statements. Although it delegates to another pool, it extends
@@ -18,11 +20,12 @@ final class CountingPool extends PooledDataSource {
 
     private static final Pattern INBOX_INSERT = Pattern.compile("into\\s+FLW_PUBSUB_INBOX");
 
-    /** Whether inserts into the inbox fail. */
+    /** Whether inserts into the inbox fail. Every second one fails as it does if a sequence is behind its table. */
     volatile boolean diskFull;
 
     private final PooledDataSource pool;
     private final AtomicLong statements = new AtomicLong();
+    private final AtomicLong refusedInserts = new AtomicLong();
 
     CountingPool(Database database) {
         setPoolMaximumActiveConnections(CONNECTIONS);
@@ -46,6 +49,13 @@ final class CountingPool extends PooledDataSource {
         pool.forceCloseAll();
     }
 
+    private SQLException refusal() {
+        return refusedInserts.incrementAndGet() % 2 == 0
+                ? new SQLException("No space left on device", "53100")
+                : new PSQLException(new ServerErrorMessage(
+                        "SERROR\0C23505\0Mduplicate key\0spublic\0tflw_pubsub_inbox\0nflw_pubsub_inbox_pkey\0"));
+    }
+
     @Override
     public Connection getConnection() throws SQLException {
         Connection connection = pool.getConnection();
@@ -54,7 +64,7 @@ final class CountingPool extends PooledDataSource {
                     if (method.getName().equals("prepareStatement")) {
                         statements.incrementAndGet();
                         if (diskFull && INBOX_INSERT.matcher((String) args[0]).find()) {
-                            throw new SQLException("No space left on device", "53100");
+                            throw refusal();
                         }
                     }
                     try {
