@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.delivery.InboxDelivery.Next;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
@@ -130,7 +131,8 @@ final class FailureRecorder {
                 .failingSince(read.failedSince())
                 .withWaitTimes(read.waiting());
         return stored != null
-                && PRESUMED_CRASH.equals(stored.error())
+                && ErrorText.parse(stored.reason(), stored.error())
+                        .equals(ErrorText.parse(stored.reason(), PRESUMED_CRASH))
                 && session.inbox().change(current.seen(), read.attempts(), asRead, null, 0) == 1;
     }
 

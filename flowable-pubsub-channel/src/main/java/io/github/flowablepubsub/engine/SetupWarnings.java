@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.store.DatabaseWarnings;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Texts;
@@ -45,6 +46,7 @@ final class SetupWarnings implements EngineLifecycleListener {
         ProcessEngineConfiguration configuration = ((ProcessEngine) built).getProcessEngineConfiguration();
         engine = configuration;
         new InboxSchemaManager(configuration).uncheckedProblem().ifPresent(log::error);
+        DatabaseWarnings.of(configuration).forEach(log::warn);
     }
 
     synchronized void outboundChannelDeployed(String channel) {

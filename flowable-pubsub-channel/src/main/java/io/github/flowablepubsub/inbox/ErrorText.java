@@ -41,8 +41,8 @@ public record ErrorText(String summary, String details, String frames) {
     /** Matches the frames with their delimiters, in the syntax that Java shares with each supported database. */
     static final Pattern FRAMES = Pattern.compile(BEFORE_FRAMES + "(?:\n\t[^\n]*)+" + AFTER_FRAMES);
 
-    /** The separator between summary and details in rows that earlier releases wrote. */
-    private static final String LEGACY_SEPARATOR = ". Messages of the exceptions: ";
+    /** The separator in rows that earlier releases wrote, and in a database that can't store {@link #SEPARATOR}. */
+    private static final String ASCII_SEPARATOR = ". Messages of the exceptions: ";
 
     /** The placeholder that is stored when an error has no details. */
     private static final String NO_DETAILS = "none";
@@ -134,14 +134,25 @@ public record ErrorText(String summary, String details, String frames) {
                 : FRAMES.matcher(error).replaceFirst("");
     }
 
+    /**
+     * Returns a stored error for a database that can't store "‖". Dropping the separator would not do: a reader would
+     * then split at the ASCII separator if the details quote that, and show the details before it.
+     */
+    public static String withAsciiSeparator(String error) {
+        int end = error.indexOf(SEPARATOR);
+        if (end < 0) {
+            return error;
+        }
+        String details = error.substring(end + SEPARATOR.length());
+        return error.substring(0, end) + ASCII_SEPARATOR + (details.isEmpty() ? NO_DETAILS : details);
+    }
+
     private static ErrorText split(@Nullable String reason, @Nullable String error) {
         Reason known = Reason.named(reason);
         if (error == null || (known != null && !known.mayQuoteBody())) {
             return new ErrorText(Strings.nullToEmpty(error), "");
         }
-        boolean legacy =
-                !error.contains(SEPARATOR) && known != null && (known.isFailure() || known == Reason.UNREADABLE);
-        String separator = legacy ? LEGACY_SEPARATOR : SEPARATOR;
+        String separator = error.contains(SEPARATOR) ? SEPARATOR : ASCII_SEPARATOR;
         int end = error.indexOf(separator);
         if (end < 0) {
             return new ErrorText("", error);

@@ -22,7 +22,8 @@
             current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
             #{content.attributes}, #{orderingKey,jdbcType=VARCHAR},
             <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
-            0, #{state}, #{reason,jdbcType=VARCHAR}, #{error,jdbcType=VARCHAR}, #{dedupKey,jdbcType=VARCHAR},
+            0, #{state}, #{reason,jdbcType=VARCHAR},
+            #{error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, #{dedupKey,jdbcType=VARCHAR},
             case when #{state} = 'DISCARDED' then current_timestamp(6) end)
     </insert>
 
@@ -342,14 +343,14 @@
                 NEXT_ATTEMPT_) end,
             EXPIRES_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.expiresAt"/></include>,
             FAILED_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.failedSince"/></include>,
-            LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR}, LAST_ERROR_),
+            LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, LAST_ERROR_),
             INSTANCE_ID_ = #{change.triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
             ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
-            FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR}
-                else coalesce(#{by,jdbcType=VARCHAR}, FINISHED_BY_) end
+            FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler}
+                else coalesce(#{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler}, FINISHED_BY_) end
         where <include refid="asSeen"/>
     </update>
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,17 @@ class ErrorTextTest {
 
         assertThat(error.stored()).isEqualTo(stored);
         assertThat(ErrorText.parse("PROCESS_FAILED", stored)).isEqualTo(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PROCESS_FAILED, secret. Messages of the exceptions: more", "FILTERED, ''", ", secret"})
+    void theAsciiSeparatorSplitsAnErrorAtTheSamePlace(@Nullable String reason, String details) {
+        ErrorText error = new ErrorText("a.Failure", details, "\n\tat a.B.c(B.java:1)");
+
+        String stored = ErrorText.withAsciiSeparator(error.stored());
+
+        assertThat(stored).contains("Error: a.Failure. Messages of the exceptions: ");
+        assertThat(ErrorText.parse(reason, stored)).isEqualTo(error);
     }
 
     @Test

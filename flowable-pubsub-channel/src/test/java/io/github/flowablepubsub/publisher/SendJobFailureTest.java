@@ -231,6 +231,20 @@ class SendJobFailureTest {
         assertThat(failedJob(startOrder()).getRetries()).isEqualTo(2);
     }
 
+    /** The plugin records the temporary failure, and Flowable the permanent one. */
+    @ParameterizedTest
+    @CsvSource({"UNAVAILABLE, 3", "PERMISSION_DENIED, 2"})
+    void anErrorThatTheDatabaseCannotStoreIsRecordedWithoutThoseCharacters(Status.Code code, int retries) {
+        deploy("{\"timeout\": \"PT1S\"}", send("first"));
+        pubSub.refuse(name, code.toStatus().withDescription("not\0allowed"));
+        String instance = startOrder();
+
+        Job failed = soon().until(() -> failedJob(instance), job -> job.getExceptionMessage()
+                .contains("not\uFFFDallowed"));
+
+        assertThat(failed.getRetries()).isEqualTo(retries);
+    }
+
     @Test
     void aStepThatAlwaysTimesOutIsDeadLetteredWhenItsRetryCycleEnds() {
         String cycle = "<flowable:failedJobRetryTimeCycle>R2/PT0S</flowable:failedJobRetryTimeCycle>";
