@@ -2,9 +2,12 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,9 +30,36 @@ public final class DatabaseWarnings {
                         + " ? for each character that it may lack, and a message with such a character in a key or"
                         + " variable may fail. Use a database with the encoding UTF8: see docs/databases.md#encoding");
             }
+            durability(engine.getDatabaseType(), connection).ifPresent(warnings::add);
         } catch (SQLException | RuntimeException e) {
             log.debug("Can't read the database's settings", e);
         }
         return warnings;
+    }
+
+    private static Optional<String> durability(String databaseType, Connection connection) throws SQLException {
+        return switch (databaseType) {
+            case "postgres" ->
+                read(connection, "select current_setting('synchronous_commit')")
+                        .filter("off"::equals)
+                        .map(value -> losesCommits("synchronous_commit", value, "on"));
+            case "mysql" ->
+                read(connection, "select @@innodb_flush_log_at_trx_commit")
+                        .filter(value -> !value.equals("1"))
+                        .map(value -> losesCommits("innodb_flush_log_at_trx_commit", value, "1"));
+            default -> Optional.empty();
+        };
+    }
+
+    private static String losesCommits(String setting, String value, String safeValue) {
+        return "The database's " + setting + " is " + value + ", so a crash of the database or its machine can lose"
+                + " acked messages. Set it to " + safeValue + ": see docs/databases.md#failover-and-restore";
+    }
+
+    private static Optional<String> read(Connection connection, String query) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(query);
+                ResultSet row = statement.executeQuery()) {
+            return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
+        }
     }
 }

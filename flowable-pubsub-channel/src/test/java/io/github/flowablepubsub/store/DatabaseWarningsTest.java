@@ -1,0 +1,85 @@
+package io.github.flowablepubsub.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.InterceptedDataSource;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the start-up warnings about a database that confirms commits before they are on its disk. */
+class DatabaseWarningsTest {
+
+    @Test
+    @Tag("extended")
+    void aNodeWarnsOnceIfPostgresCommitsAsynchronously() {
+        try (LogLines log = new LogLines();
+                Lab lab = Lab.start(postgres("off"), Map.of())) {
+            lab.channel("orders", "{}");
+
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("synchronous_commit"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("WARN")
+                    .contains("acked messages", "Set it to on");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "local", "remote_apply"})
+    void commitsThatReachTheDiskGetNoWarning(String setting) {
+        assertThat(warnings("postgres", postgres(setting).source())).isEmpty();
+    }
+
+    @Test
+    void aSettingThatCannotBeReadGetsNoWarning() {
+        DataSource refusing = InterceptedDataSource.wrap(postgres("off").source(), call -> {
+            if (call.isStatement("synchronous_commit")) {
+                throw new SQLException("permission denied", "42501");
+            }
+        });
+
+        assertThat(warnings("postgres", refusing)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    @Tag("extended")
+    void innoDbGetsAWarningUnlessItFlushesAtEachCommit(int setting) {
+        Database database = TestDatabase.MARIADB.create();
+        assertThat(warnings("mysql", database.source())).isEmpty();
+
+        database.update("set global innodb_flush_log_at_trx_commit = " + setting);
+        try {
+            assertThat(warnings("mysql", database.source()))
+                    .singleElement()
+                    .asString()
+                    .contains("innodb_flush_log_at_trx_commit is " + setting, "Set it to 1");
+        } finally {
+            database.update("set global innodb_flush_log_at_trx_commit = 1");
+        }
+    }
+
+    private static Database postgres(String synchronousCommit) {
+        Database database = TestDatabase.POSTGRES.create();
+        String name = database.strings("select current_database()").get(0);
+        database.update("alter database " + name + " set synchronous_commit = " + synchronousCommit);
+        return database;
+    }
+
+    private static List<String> warnings(String databaseType, DataSource source) {
+        return DatabaseWarnings.of(
+                new StandaloneProcessEngineConfiguration().setDataSource(source).setDatabaseType(databaseType));
+    }
+}
