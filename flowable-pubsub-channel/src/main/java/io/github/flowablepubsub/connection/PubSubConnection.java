@@ -19,12 +19,14 @@ import com.google.cloud.pubsub.v1.TopicAdminSettings;
 import com.google.cloud.pubsub.v1.stub.SubscriberStubSettings;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.github.flowablepubsub.support.Setting;
+import io.github.flowablepubsub.support.Texts;
 import io.grpc.ClientInterceptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,9 @@ public record PubSubConnection(
      * with {@code too_many_pings}.
      */
     private static final Duration EMULATOR_KEEP_ALIVE = Duration.ofMinutes(5);
+
+    /** Leaves the host to gRPC, which also takes an IPv6 address without brackets. */
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?!(?i:https?|grpcs?|tcp)://)\\S+:\\d{1,5}");
 
     /** Creates a connection. An emulator host that is blank, or {@code false} as in Spring Cloud GCP, becomes null. */
     public PubSubConnection {
@@ -258,9 +263,27 @@ public record PubSubConnection(
                         .setKeepAliveTimeDuration(emulatorHost == null ? KEEP_ALIVE : EMULATOR_KEEP_ALIVE)
                         .setKeepAliveTimeoutDuration(KEEP_ALIVE_TIMEOUT);
         if (emulatorHost != null) {
+            requireHostAndPort(
+                    emulatorHost,
+                    Setting.EMULATOR_HOST + " (or spring.cloud.gcp.pubsub.emulator-host, or PUBSUB_EMULATOR_HOST)",
+                    "127.0.0.1:8085");
             return transport.setEndpoint(emulatorHost).setChannelConfigurator(builder -> builder.usePlaintext());
+        } else if (endpoint != null) {
+            requireHostAndPort(
+                    endpoint,
+                    Setting.ENDPOINT + " (or the endpoint in spring.cloud.gcp.pubsub)",
+                    "europe-west3-pubsub.googleapis.com:443");
+            return transport.setEndpoint(endpoint);
         }
-        return endpoint == null ? transport : transport.setEndpoint(endpoint);
+        return transport;
+    }
+
+    /** Checks an address only when it is used, so that an application without channels starts with any value. */
+    private static void requireHostAndPort(String address, String setting, String example) {
+        if (!HOST_AND_PORT.matcher(address).matches()) {
+            throw new IllegalStateException(setting + " is \"" + Texts.printable(address)
+                    + "\", allowed: HOST:PORT without a scheme or path, such as " + example);
+        }
     }
 
     private CredentialsProvider credentialsProvider() {

@@ -13,6 +13,8 @@ public enum Setting {
     AUTO_CREATE("auto-create.enabled", "setAutoCreate"),
     DATABASE_PATIENCE("subscriber.database-patience", "setDatabasePatience"),
     DELIVERY_TIMEOUT("relay.delivery-timeout", "setDeliveryTimeout"),
+    EMULATOR_HOST("emulator-host", "setConnection"),
+    ENDPOINT("endpoint", "setConnection"),
     MAX_MESSAGE_MEMORY("max-message-memory", "setMaxMessageMemory"),
     MAX_SILENCE("subscriber.max-silence", "setMaxSilence"),
     MODEL_CHECK_IGNORE("model-check.ignore", "setModelCheckIgnore"),
