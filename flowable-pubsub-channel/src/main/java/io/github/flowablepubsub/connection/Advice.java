@@ -19,6 +19,9 @@ public final class Advice {
     private static final String REGION =
             "set connection.endpoint to the endpoint of a region that the topic's message storage policy allows";
 
+    /** Precedes the usual fix for a status that has other causes too, such as a disabled API or encryption key. */
+    private static final String GUESS = "if this error names no other cause, ";
+
     private Advice() {}
 
     public static String forPublish(Status status) {
@@ -28,11 +31,11 @@ public final class Advice {
         }
         return switch (status.getCode()) {
             case NOT_FOUND -> "create the topic, or correct its name or project";
-            case PERMISSION_DENIED -> "give this app the role roles/pubsub.publisher on the topic";
+            case PERMISSION_DENIED -> GUESS + "give this app the role roles/pubsub.publisher on the topic";
             case RESOURCE_EXHAUSTED -> QUOTA;
             case INVALID_ARGUMENT ->
-                "check the topic's name, and the message against the topic's schema and Pub/Sub's size limits";
-            case FAILED_PRECONDITION -> "check the topic's encryption key, schema and message storage policy";
+                GUESS + "check the topic's name, and the message against the topic's schema and Pub/Sub's size limits";
+            case FAILED_PRECONDITION -> GUESS + "check the topic's encryption key, schema and message storage policy";
             case UNAVAILABLE, DEADLINE_EXCEEDED -> NETWORK;
             default -> "if it persists, check the status of the Pub/Sub service";
         };
@@ -45,10 +48,10 @@ public final class Advice {
         }
         return switch (status.getCode()) {
             case NOT_FOUND -> "create the subscription";
-            case PERMISSION_DENIED -> "give this app the role roles/pubsub.subscriber on it";
+            case PERMISSION_DENIED -> GUESS + "give this app the role roles/pubsub.subscriber on it";
             case RESOURCE_EXHAUSTED -> QUOTA;
             case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED ->
-                "check that the channel names a pull subscription that is attached to its topic";
+                GUESS + "check that the channel names a pull subscription that is attached to its topic";
             default -> NETWORK;
         };
     }

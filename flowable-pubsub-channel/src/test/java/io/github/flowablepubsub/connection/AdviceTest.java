@@ -6,6 +6,7 @@ import io.grpc.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the advice for Pub/Sub errors. The status descriptions are excerpts of Google's error texts. */
@@ -33,6 +34,14 @@ class AdviceTest {
     void anErrorAboutTheTopicsStoragePolicyGetsTheAdviceToConfigureAnEndpoint(String description) {
         assertThat(forBothDirections(Status.FAILED_PRECONDITION.withDescription(description)))
                 .allSatisfy(advice -> assertThat(advice).contains("connection.endpoint"));
+    }
+
+    /** These statuses have several causes, such as a disabled API or encryption key, which only their text names. */
+    @ParameterizedTest
+    @EnumSource(names = {"PERMISSION_DENIED", "FAILED_PRECONDITION", "INVALID_ARGUMENT"})
+    void theAdviceForAnAmbiguousRefusalIsWordedAsAGuess(Status.Code code) {
+        assertThat(forBothDirections(code.toStatus()))
+                .allSatisfy(advice -> assertThat(advice).startsWith("if this error names no other cause, "));
     }
 
     @Test
