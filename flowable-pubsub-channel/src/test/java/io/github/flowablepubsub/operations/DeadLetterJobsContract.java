@@ -14,6 +14,7 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -44,6 +45,8 @@ abstract class DeadLetterJobsContract {
             "UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP WHERE ID_ = ";
 
     private static final int MANY = 300;
+
+    private static final Locale ARABIC = Locale.forLanguageTag("ar-EG");
 
     private final TestDatabase kind;
     private @Nullable Lab started;
@@ -296,6 +299,44 @@ abstract class DeadLetterJobsContract {
         jobs().awaitDeadLetter(behind.id());
         assertThat(lab().inbox.sql("delete from FLW_PUBSUB_INBOX where ORDER_KEY_ = 'page' or ID_ = " + first.id()))
                 .isEqualTo(1024);
+    }
+
+    @Test
+    void aMessageThatIsParkedUnderAnArabicLocaleNamesItsJob() {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, ARABIC);
+        try {
+            long row = parked("no-buffer", "arabic").id();
+
+            assertThat(jobIdOf(row)).isEqualTo(jobs().deadLetter(row).getId());
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+    }
+
+    /** Earlier releases wrote the job's correlation id in the digits of the JVM's locale. */
+    @Test
+    void aJobWithArabicDigitsStaysTheOnlyJobOfItsMessage() {
+        long row = parked("no-buffer", "earlier release").id();
+        String job = jobs().deadLetter(row).getId();
+        String arabic = String.format(ARABIC, "flwpubsub%019d", row);
+        assertThat(arabic).doesNotContain("0");
+
+        sql("update ACT_RU_DEADLETTER_JOB set CORRELATION_ID_ = '" + arabic + "' where ID_ = '" + job + "'");
+
+        Lab.eventually("the message to name a job", () -> jobIdOf(row) != null);
+        assertThat(jobIdOf(row)).isEqualTo(job);
+        assertThat(jobs().count(row)).isOne();
+
+        // During a rolling upgrade, a node of such a release adds its job again.
+        sql("insert into ACT_RU_DEADLETTER_JOB (ID_, REV_, TYPE_, CORRELATION_ID_, HANDLER_TYPE_, HANDLER_CFG_)"
+                + " values ('again', 1, 'message', '" + arabic + "', 'pubsub-parked-message', '" + row + "')");
+        assertThat(jobs().awaitDeadLetter(row).getId()).isEqualTo(job);
+        assertThat(state(row)).isEqualTo("PARKED");
+    }
+
+    private @Nullable String jobIdOf(long row) {
+        return lab().node.pubsub.inbox().get(row).orElseThrow().jobId();
     }
 
     /**

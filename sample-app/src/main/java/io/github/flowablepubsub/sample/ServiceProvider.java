@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -103,7 +104,8 @@ class ServiceProvider implements DisposableBean {
     }
 
     private static String completion(String auftragId, int positionen) {
-        return "{\"auftragId\": \"%s\", \"erledigtePositionen\": %d}".formatted(auftragId, positionen);
+        return String.format(
+                Locale.ROOT, "{\"auftragId\": \"%s\", \"erledigtePositionen\": %d}", auftragId, positionen);
     }
 
     private static String await(ApiFuture<String> messageId) {
