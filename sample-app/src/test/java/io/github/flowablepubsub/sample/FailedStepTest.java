@@ -240,7 +240,7 @@ class FailedStepTest extends ConsoleFixture {
         browser.wholePictures("no-instance");
         show("/" + row, "Timeline");
         browser.click(By.xpath("//button[.='Discard']"));
-        assertThat(browser.textWith("No process will receive it")).contains("This can't be undone.");
+        assertThat(browser.textWith("No process will receive it")).contains("The console can't undo a discard.");
         browser.wholePictures("discard");
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
@@ -32,9 +33,15 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
 
     private static final InboxContent EMPTY = InboxContent.of(new byte[0], Map.of());
 
+    /**
+     * What the details of a message add to its fields.
+     *
+     * @param deliveredCopies the rows of the delivered messages that this one may be a copy of
+     */
     record Details(
             List<String> explanation,
             @Nullable Diagnosis diagnosis,
+            List<Long> deliveredCopies,
             @Nullable List<Candidate> candidates,
             boolean cleared,
             @Nullable Content original,
@@ -118,14 +125,30 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             service.content(id).map(Content::of).map(Responses::fields).ifPresent(view::putAll);
             original = service.original(id).map(Content::of).orElse(null);
         }
+        Diagnosis diagnosis = service.diagnose(id).orElse(null);
         view.putAll(Responses.fields(new Details(
                 service.explain(id),
-                service.diagnose(id).orElse(null),
+                diagnosis,
+                diagnosis == null ? List.of() : deliveredCopies(diagnosis),
                 candidates,
                 message.cleared(),
                 original,
                 lastError(message))));
         return new WebEndpointResponse<>(view);
+    }
+
+    private List<Long> deliveredCopies(Diagnosis diagnosis) {
+        if (!diagnosis.copies().isEmpty()) {
+            return diagnosis.copies().stream()
+                    .filter(copy -> copy.state() == MessageState.DONE)
+                    .map(Diagnosis.Copy::row)
+                    .toList();
+        }
+        return Stream.concat(Stream.ofNullable(diagnosis.mayRepeat()), Stream.ofNullable(diagnosis.enteredInstead()))
+                .flatMap(row -> service.get(row).stream())
+                .filter(other -> other.state() == MessageState.DONE)
+                .map(InboxMessage::id)
+                .toList();
     }
 
     private @Nullable LastError lastError(InboxMessage message) {

@@ -1,4 +1,4 @@
-/** Marks failed deliveries in a diagram. They are rolled back, so the engine knows only that a token still waits. */
+/** Marks failed deliveries and late jobs in a diagram. The engine knows only that their tokens still wait. */
 import { get } from "./api.js";
 import { answers, unfinishedMessages } from "./arrivals.js";
 
@@ -7,45 +7,54 @@ const MAX_MESSAGES = 20;
 
 /**
  * The tokens of an instance, and a mark at each step where a delivery has failed. A wait whose message has arrived is
- * not shown as overdue.
+ * not shown as overdue, but a late job is.
  * @param {Progress} progress
  * @param {Instance} instance
  * @param {Timeline} timeline
  * @returns {Promise<Token[]>}
  */
-export async function withFailedDeliveries({ tokens, bpmn = "" }, instance, timeline) {
+export async function markedTokens({ tokens, bpmn = "" }, instance, timeline) {
   const waits = timeline.waiting.filter((wait) => wait.instance === instance.id);
   const arrived = unfinishedMessages(timeline).filter((message) => waits.some((wait) => answers(message, wait)));
   const answered = waits.filter((wait) => wait.overdue && arrived.some((message) => answers(message, wait)));
   const failed = arrived.filter(({ reason }) => reason === "PROCESS_FAILED").slice(0, MAX_MESSAGES);
   /** @type {Message[]} */
   const messages = await Promise.all(failed.map(({ row }) => get("/" + row)));
-  const marks = messages.flatMap(({ activity }) => (activity ? failedStep(activity, bpmn) : []));
-  return merge([...tokens.flatMap((token) => splitOffAnswered(token, answered)), ...marks]);
+  const marks = messages.flatMap(({ activity }) => (activity ? mark(activity, "FAILED", bpmn) : []));
+  const late = timeline.pendingJobs.filter((job) => job.late && job.instance === instance.id).flatMap(({ activity }) => activity ?? []);
+  // The timer of a boundary event has no token.
+  const timers = late.filter((activity) => !tokens.some((token) => token.activity === activity)).map((activity) => mark(activity, "OVERDUE", bpmn));
+  const waitsAt = answered.map(({ activity }) => activity);
+  const restated = merge(tokens.flatMap((token) => splitOff(token, waitsAt, "OVERDUE", "WAITING"))).flatMap((token) => splitOff(token, late, "WAITING", "OVERDUE"));
+  return merge([...restated, ...timers, ...marks]);
 }
 
 /**
  * A step that is not drawn, such as one of a called process, gets no shape, and is listed below the diagram.
  * @param {string} activity
+ * @param {Token["state"]} state
  * @param {string} bpmn
  * @returns {Token}
  */
-function failedStep(activity, bpmn) {
+function mark(activity, state, bpmn) {
   const shape = bpmn.includes(`bpmnElement="${activity}"`) ? activity : undefined;
-  return { activity, shape, state: "FAILED", count: 1 };
+  return { activity, shape, state, count: 1 };
 }
 
 /**
+ * Changes the state of one token for each mention of its activity.
  * @param {Token} token
- * @param {Wait[]} answered overdue waits whose message has arrived
+ * @param {(string | undefined)[]} activities
+ * @param {Token["state"]} from
+ * @param {Token["state"]} to
  * @returns {Token[]}
  */
-function splitOffAnswered(token, answered) {
-  if (token.state !== "OVERDUE") {
+function splitOff(token, activities, from, to) {
+  if (token.state !== from) {
     return [token];
   }
-  const count = Math.min(token.count, answered.filter(({ activity }) => activity === token.activity).length);
-  return [{ ...token, count: token.count - count }, { ...token, state: "WAITING", count }];
+  const count = Math.min(token.count, activities.filter((activity) => activity === token.activity).length);
+  return [{ ...token, count: token.count - count }, { ...token, state: to, count }];
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Shows how far a process instance has come: as a diagram, or as text if its model has no layout. */
 import { get, query } from "./api.js";
 import { drawBpmn } from "./bpmn.js";
-import { withFailedDeliveries } from "./deliveries.js";
+import { markedTokens } from "./deliveries.js";
 import { keyText } from "./keys.js";
 import { count, el, errorText, nodes, orderLink, table } from "./page.js";
 import { statusLabel } from "./status.js";
@@ -20,7 +20,7 @@ export async function loadDiagram(instance, timeline, order) {
   if (!progress) {
     return null;
   }
-  progress.tokens = await withFailedDeliveries(progress, instance, timeline);
+  progress.tokens = await markedTokens(progress, instance, timeline);
   const names = new Map(Object.entries(progress.names));
   /** @param {string} id */
   const nameOf = (id) => names.get(id) ?? id;

@@ -1,7 +1,7 @@
 /** Edit and retry. */
 import { change, mainButton } from "./actions.js";
 import { post } from "./api.js";
-import { warnOfCopies } from "./conflict.js";
+import { warnOfCopies, warnOfDelivered } from "./conflict.js";
 import { contentFields, previewFor } from "./preview.js";
 import { messageName } from "./repair.js";
 
@@ -16,7 +16,7 @@ export function editMessage(message) {
     return result;
   });
   const fields = contentFields(message, preview.invalidate);
-  const question = { title: `Edit and retry ${messageName(message)}`, content: [warnOfCopies(message), fields.content, preview.content], button, needsReason: true };
+  const question = { title: `Edit and retry ${messageName(message)}`, content: [warnOfDelivered(message), warnOfCopies(message), fields.content, preview.content], button, needsReason: true };
   return change(question, `/messages/${id}/edit`, { payloadIsBase64, nextAttempt }, editResult);
 }
 

@@ -8,8 +8,17 @@ const ADVICE = {
 };
 
 /** @param {PendingJob} job */
-function showDue({ activity, activityName = activity, timer, since }) {
+export function showDue({ activity, activityName = activity, timer, since }) {
   return [activityName ? `The ${timer ? "timer" : "step"} “${activityName}”` : "A job", " has been due since ", time(since), "."];
+}
+
+/**
+ * Says that a job is unfinished, to follow "The" or "Its".
+ * @param {{ activity?: string, activityName?: string, timer?: boolean }} job
+ */
+export function showUnfinished({ activity, activityName = activity, timer }) {
+  const name = activityName ? ` “${activityName}”` : "";
+  return timer ? `timer${name} has not fired yet.` : `step${name} has not finished yet.`;
 }
 
 /** @param {PendingJob} job */
@@ -36,7 +45,7 @@ export function showPending(job) {
  */
 export function lateJob({ pendingJobs }) {
   const job = pendingJobs.find(({ late }) => late);
-  return job && { why: showDue(job), next: [showLock(job), " ", ADVICE[job.lock]] };
+  return job && { about: job, why: showDue(job), next: [showLock(job), " ", ADVICE[job.lock]] };
 }
 
 /**
