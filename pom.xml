@@ -686,6 +686,7 @@
                 <include>**/operations/InboxPage.java</include>
                 <include>**/operations/InboxSelection.java</include>
                 <include>**/operations/InstanceStatus.java</include>
+                <include>**/operations/InstanceVariables.java</include>
                 <include>**/operations/PubSubInboxService.java</include>
                 <include>**/operations/RemovalResult.java</include>
                 <include>**/operations/RepairResult.java</include>

@@ -30,6 +30,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.ClassUtils;
 
 /**
  * Runs an application on a release's jars, and prints the routes, parameters, JSON fields and metrics that the
@@ -78,6 +79,10 @@ final class NamesProbe {
                     "errorText",
                     "none"));
 
+    /** False for the releases without show-variables, which refuse that property and lack two routes. */
+    private static final boolean HAS_VARIABLES =
+            ClassUtils.isPresent("io.github.flowablepubsub.operations.InstanceVariables", null);
+
     private final RouteNames http;
     private final Set<String> names = new TreeSet<>();
     private final PubSubServer pubSub;
@@ -91,6 +96,9 @@ final class NamesProbe {
 
     public static void main(String[] args) throws Exception {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+        if (HAS_VARIABLES) {
+            System.setProperty("flowable.pubsub.admin.show-variables", "true");
+        }
         try (PubSubServer pubSub = PubSubServer.start()) {
             for (String topic : List.of("orders", "direct")) {
                 pubSub.createTopic(topic);
@@ -195,6 +203,10 @@ final class NamesProbe {
         http.get(INBOX + "/instances/suspended", page);
         http.get(INBOX + "/instances/diagram", Map.of("q", instance));
         http.get(INBOX + "/instances/progress", Map.of("q", instance));
+        if (HAS_VARIABLES) {
+            http.get(INBOX + "/instances/variables", Map.of("q", instance));
+            http.get(INBOX + "/messages/list", page);
+        }
         http.get(INBOX + "/orders/search", Map.of("q", "INV-1"));
         http.get(INBOX + "/orders/search", Map.of("q", "early"));
         http.get(INBOX + "/orders/similar", Map.of("q", "INV-1"));

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceQueries;
+import io.github.flowablepubsub.operations.InstanceVariables;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.Sends;
@@ -171,5 +172,10 @@ public final class EngineInstanceQueries implements InstanceQueries {
     @Override
     public Optional<Progress> progress(String instance) {
         return transactions.call(session -> ProgressReader.read(session, channels, Texts.inBasicPlane(instance)));
+    }
+
+    @Override
+    public InstanceVariables variables(String instance) {
+        return transactions.call(session -> VariableQuery.find(session, Texts.inBasicPlane(instance)));
     }
 }

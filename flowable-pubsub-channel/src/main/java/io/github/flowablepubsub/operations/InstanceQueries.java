@@ -100,4 +100,6 @@ public interface InstanceQueries {
     Optional<Diagram> diagram(String instance);
 
     Optional<Progress> progress(String instance);
+
+    InstanceVariables variables(String instance);
 }

@@ -73,6 +73,10 @@ public final class InboxSession {
         return session.getCustomMapper(ProgressMapper.class);
     }
 
+    public VariableMapper variables() {
+        return session.getCustomMapper(VariableMapper.class);
+    }
+
     /**
      * Locks a lane until the transaction ends.
      *

@@ -93,7 +93,8 @@ public final class InboxTransactions {
                 ActionMapper.class,
                 InstanceMapper.class,
                 InstanceLockMapper.class,
-                ProgressMapper.class)) {
+                ProgressMapper.class,
+                VariableMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // also loads the mapper's XML file
             }

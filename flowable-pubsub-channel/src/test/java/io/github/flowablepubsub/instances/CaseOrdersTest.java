@@ -10,6 +10,7 @@ import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.operations.InstanceVariables.Variable;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -43,6 +44,30 @@ class CaseOrdersTest {
                     .anyMatch(entry -> entry instanceof Timeline.Delivered delivered
                             && delivered.instance().equals(instance)
                             && wait.activity().equals(delivered.activity()));
+        }
+    }
+
+    @Test
+    void theVariablesOfACaseAreListed_alsoAfterItsEnd() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            deployChannels(lab, "{}");
+            lab.deployCase(CaseTest.waiting("delivery", "orderCompleted", "<humanTask id=\"afterwards\"/>")
+                    .replace("id=\"i-work\"", "id=\"i-work\" name=\"Pack\""));
+            String instance = lab.startCase("delivery", "A-1");
+            String work = lab.cases()
+                    .createPlanItemInstanceQuery()
+                    .planItemDefinitionId("work")
+                    .singleResult()
+                    .getId();
+            lab.cases().setLocalVariable(work, "amount", 30);
+            List<Variable> expected = List.of(
+                    new Variable("auftragId", "string", "A-1", false, null, null),
+                    new Variable("amount", "integer", "30", true, "work", "Pack"));
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+
+            assertThat(inbox.variables(instance).variables()).isEqualTo(expected);
+            lab.cases().terminateCaseInstance(instance);
+            assertThat(inbox.variables(instance).variables()).isEqualTo(expected);
         }
     }
 

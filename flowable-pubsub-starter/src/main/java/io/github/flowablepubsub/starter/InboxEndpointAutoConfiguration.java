@@ -29,7 +29,8 @@ public class InboxEndpointAutoConfiguration {
     @ConditionalOnMissingBean
     InboxEndpoint pubSubInboxEndpoint(
             PubSubInboxService service, PubSubEngineConfigurator plugin, PubSubProperties properties) {
-        return new InboxEndpoint(service, plugin, properties.admin().showPayload(), InboxAccess.of(properties.admin()));
+        PubSubProperties.Admin admin = properties.admin();
+        return new InboxEndpoint(service, plugin, admin.showPayload(), admin.showVariables(), InboxAccess.of(admin));
     }
 
     @Bean

@@ -260,6 +260,8 @@ public record PubSubProperties(
      * @param readRoles roles that may read the console and the endpoint; unset: every authenticated user
      * @param writeRoles roles that may read and make changes. If unset, nobody may edit, enter, pause, resume, retry
      *     a job or remove a token; other changes are then open to every user, unless read-roles is set
+     * @param showVariables whether the console and the endpoint show the variables of process and case instances,
+     *     read-only. It is independent of show-payload
      */
     public record Admin(
             @DefaultValue("false") boolean showPayload,
@@ -267,11 +269,23 @@ public record PubSubProperties(
             @Nullable String consoleUrl,
             @DefaultValue("true") boolean trailingSlash,
             @DefaultValue List<String> readRoles,
-            @DefaultValue List<String> writeRoles) {
+            @DefaultValue List<String> writeRoles,
+            @DefaultValue("false") boolean showVariables) {
 
         /** Creates the admin properties from all values. Spring Boot binds through this constructor. */
         @ConstructorBinding
         public Admin {}
+
+        /** Creates admin properties that hide variables. */
+        public Admin(
+                boolean showPayload,
+                boolean requireLogin,
+                @Nullable String consoleUrl,
+                boolean trailingSlash,
+                List<String> readRoles,
+                List<String> writeRoles) {
+            this(showPayload, requireLogin, consoleUrl, trailingSlash, readRoles, writeRoles, false);
+        }
 
         /** Creates admin properties without read or write roles. */
         public Admin(boolean showPayload, boolean requireLogin, @Nullable String consoleUrl, boolean trailingSlash) {

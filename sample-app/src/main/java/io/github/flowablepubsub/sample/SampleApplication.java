@@ -18,8 +18,8 @@ public class SampleApplication {
     static SpringApplicationBuilder builder() {
         return new SpringApplicationBuilder(SampleApplication.class)
                 // The console can edit a message only if it may show the body. That is safe here, because the sample's
-                // messages hold no secrets.
-                .properties("flowable.pubsub.admin.show-payload=true")
+                // messages and variables hold no secrets.
+                .properties("flowable.pubsub.admin.show-payload=true", "flowable.pubsub.admin.show-variables=true")
                 .initializers(new PubSubEndpoint());
     }
 

@@ -394,7 +394,7 @@ class InboxEndpointTest {
                     "newerThan=1ms",
                     "withoutKey=true",
                     "errorText=NOPE");
-            for (String route : List.of("", "/messages/counts", "/messages/selection")) {
+            for (String route : List.of("", "/messages/list", "/messages/counts", "/messages/selection")) {
                 assertThat(ok(app, route, null)).contains("NO_MATCH");
                 filters.forEach(filter -> assertThat(ok(app, route + "?" + filter, null))
                         .as(filter)
@@ -549,6 +549,9 @@ class InboxEndpointTest {
                 run(EXPOSED, "--test.logged-in=true", "--flowable.pubsub.admin.show-payload=true")) {
             InboxMessage message = parked(app, 1).get(0);
             assertThat(ok(app, "/" + message.id(), null)).contains(SECRET, "\"payloadIsBase64\":false");
+            assertThat(http(app, "/instances/variables?q=1", null))
+                    .as("show-payload does not reveal variables")
+                    .matches(response -> isForbidden(response, "show-variables"));
             ok(app, "/" + message.id() + "/discard", "{\"why\": \"obsolete\", \"actor\": \"kermit\"}");
             assertThat(app.getBean(PubSubInboxService.class)
                             .get(message.id())
@@ -693,6 +696,20 @@ class InboxEndpointTest {
                             http(app, "/channels/c/enter", "{}"),
                             http(app, "/waits/1/draft", "{\"instance\": \"1\"}")))
                     .allMatch(response -> isForbidden(response, "show-payload"));
+        }
+    }
+
+    @Test
+    void showVariablesWorksWithoutShowPayloadOrAWriteRole() {
+        try (ConfigurableApplicationContext app = run(EXPOSED, "--flowable.pubsub.admin.show-variables=true")) {
+            String instance = startFailingOrder(app, "shown", true);
+
+            assertThat(ok(app, "/instances/variables?q=" + instance, null))
+                    .contains(
+                            "{\"name\":\"text\",\"type\":\"string\",\"value\":\"" + SECRET + "\",\"local\":false}",
+                            "\"more\":false");
+            assertThat(ok(app, "/session", null)).contains("\"mayReadVariables\":true");
+            assertRefused(http(app, "/instances/variables", null), "The instance is missing");
         }
     }
 

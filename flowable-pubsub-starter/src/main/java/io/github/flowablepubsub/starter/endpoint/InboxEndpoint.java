@@ -40,11 +40,22 @@ public class InboxEndpoint {
      *
      * @param plugin provides the state of the channels
      * @param showPayload whether bodies, and errors that may quote them, are shown
+     * @param showVariables whether the variables of instances are shown
      */
     public InboxEndpoint(
-            PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload, InboxAccess access) {
+            PubSubInboxService service,
+            PubSubEngineConfigurator plugin,
+            boolean showPayload,
+            boolean showVariables,
+            InboxAccess access) {
         this.access = access;
-        this.routes = new InboxRoutes(service, plugin, showPayload, access).all();
+        this.routes = new InboxRoutes(service, plugin, showPayload, showVariables, access).all();
+    }
+
+    /** Creates an endpoint that hides variables. */
+    public InboxEndpoint(
+            PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload, InboxAccess access) {
+        this(service, plugin, showPayload, false, access);
     }
 
     @ReadOperation

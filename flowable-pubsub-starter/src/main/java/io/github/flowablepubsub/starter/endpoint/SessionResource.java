@@ -9,7 +9,7 @@ import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /** Tells the console who is logged in, what they may do, and their CSRF token. */
-record SessionResource(InboxAccess access, boolean showPayload) {
+record SessionResource(InboxAccess access, boolean showPayload, boolean showVariables) {
     private static final String CSRF_TOKEN = "org.springframework.security.web.csrf.CsrfToken";
 
     record Session(
@@ -19,6 +19,7 @@ record SessionResource(InboxAccess access, boolean showPayload) {
             boolean mayEdit,
             boolean mayRetryJobs,
             boolean mayRemoveTokens,
+            boolean mayReadVariables,
             @Nullable Csrf csrf) {}
 
     record Csrf(String header, String token) {}
@@ -26,7 +27,14 @@ record SessionResource(InboxAccess access, boolean showPayload) {
     Session of(SecurityContext login) {
         boolean hasRole = access.hasWriteRole(login);
         return new Session(
-                user(login), access.mayWrite(login), hasRole, hasRole && showPayload, hasRole, hasRole, csrf());
+                user(login),
+                access.mayWrite(login),
+                hasRole,
+                hasRole && showPayload,
+                hasRole,
+                hasRole,
+                showVariables,
+                csrf());
     }
 
     static @Nullable String user(SecurityContext login) {
