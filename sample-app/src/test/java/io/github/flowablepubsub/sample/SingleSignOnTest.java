@@ -3,10 +3,12 @@ package io.github.flowablepubsub.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -74,6 +77,7 @@ class SingleSignOnTest {
             assertThat(health.previousResponse()).as("a redirect to the login").isEmpty();
             assertThat(stranger.get("/console").statusCode()).isEqualTo(403);
             assertThat(stranger.get("/" + row).statusCode()).isEqualTo(403);
+            assertThat(stranger.get("/instances/variables?q=1").body()).contains("read-roles");
 
             provider.signIn("kermit", "staff", "order-support");
             User reader = new User(app);
@@ -82,6 +86,7 @@ class SingleSignOnTest {
             assertThat(page.uri()).hasPath("/actuator/pubsubinbox/console").hasParameter("at", "/audit");
             assertThat(reader.get("/" + row).body()).contains("\"reason\":\"UNREADABLE\"");
             assertThat(reader.get("/session").body()).contains("\"user\":\"kermit\"", "\"mayWrite\":false");
+            assertThat(reader.get("/instances/variables?q=1").statusCode()).isEqualTo(200);
             HttpResponse<String> refusal = reader.post(discard, reader.csrfToken());
             assertThat(refusal.statusCode()).isEqualTo(403);
             assertThat(refusal.body()).contains("write-roles");
@@ -95,12 +100,32 @@ class SingleSignOnTest {
             assertThat(inbox.audit(Long.MAX_VALUE, 10))
                     .extracting(AuditEntry::actor, AuditEntry::action, AuditEntry::row)
                     .containsExactly(tuple("erika", "DISCARD", row));
+
+            assumingThat(Browser.isInstalled(), () -> checkExpiredLogin(app));
+        }
+    }
+
+    private static void checkExpiredLogin(ConfigurableApplicationContext app) throws IOException {
+        try (Browser browser = Browser.start()) {
+            browser.open(ConsoleApp.endpoint(app) + "/console?at=/audit");
+            browser.textWith("erika discarded");
+
+            browser.deleteCookies();
+            browser.click(By.linkText("Overview"));
+            browser.textWith("Your login has expired");
+
+            browser.run("location.reload()");
+            assertThat(browser.textWith("Logged in as erika.*returns")).doesNotContain("expired");
         }
     }
 
     private static String[] properties(IdentityProvider provider) throws IOException {
         String login = Manual.snippet("logins.md", "properties: sso").replaceAll("https://\\S+", provider.issuer());
-        return Stream.of(Manual.snippet("console.md", "properties: console"), login, "SSO_CLIENT_SECRET=secret")
+        return Stream.of(
+                        Manual.snippet("console.md", "properties: console"),
+                        login,
+                        "SSO_CLIENT_SECRET=secret",
+                        "flowable.pubsub.admin.show-variables=true")
                 .flatMap(String::lines)
                 .map(property -> "--" + property)
                 .toArray(String[]::new);

@@ -3,8 +3,11 @@ import { collectKeyTexts } from "./keys.js";
 
 const ENDPOINT = location.origin + location.pathname.replace(/\/console$/, "");
 
-/** Without this header, Spring Security takes a request for a page, and leads to it after the next login. */
-const ACCEPT_JSON = { Accept: "application/json" };
+/**
+ * Without Accept, Spring Security takes a request for a page, and leads to it after the next login. Without
+ * X-Requested-With, it answers a lost session with a challenge, and the browser asks for a password for each request.
+ */
+const HEADERS = { Accept: "application/json", "X-Requested-With": "XMLHttpRequest" };
 
 /** @type {Session} */
 export const session = { mayWrite: false, mayPause: false, mayEdit: false, mayRetryJobs: false };
@@ -21,7 +24,9 @@ export function query(parameters) {
 
 /** @param {string} path */
 export async function get(path) {
-  return read(await fetch(ENDPOINT + path, { redirect: "manual", headers: ACCEPT_JSON }));
+  // A browser sends a Basic password without a challenge only to the console's folder. The endpoint's root is outside it.
+  const route = path.startsWith("?") ? "/messages/list" + path : path;
+  return read(await fetch(ENDPOINT + route, { redirect: "manual", headers: HEADERS }));
 }
 
 /**
@@ -31,7 +36,7 @@ export async function get(path) {
  */
 export async function post(path, body) {
   /** @param {Record<string, string>} csrf */
-  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", redirect: "manual", headers: { ...ACCEPT_JSON, "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
+  const send = (csrf) => fetch(ENDPOINT + path, { method: "POST", redirect: "manual", headers: { ...HEADERS, "Content-Type": "application/json", ...csrf }, body: JSON.stringify(body) });
   await loadSession(); // a login replaces the CSRF token
   const response = await send(session.csrf ? { [session.csrf.header]: session.csrf.token } : {});
   // An application that is set up for single-page apps expects the cookie's unmasked token.
