@@ -80,7 +80,8 @@ final class TimelineBuilder {
                 message.correlationKey(),
                 message.state(),
                 message.reason(),
-                messageName));
+                messageName,
+                message.duplicates()));
         Instant delivered = Objects.requireNonNullElse(message.finishedAt(), message.receivedAt())
                 .toInstant();
         for (Triggered.Receiver receiver : triggered.receivers()) {

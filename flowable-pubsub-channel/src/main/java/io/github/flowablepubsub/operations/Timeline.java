@@ -253,6 +253,8 @@ public record Timeline(
      *
      * @param messageName the name of the plain BPMN message that the channel delivers; null if the channel delivers an
      *     event registry event
+     * @param duplicates how many repeats of the message were dropped: redeliveries by Pub/Sub, and resends with its
+     *     deduplication key
      */
     public record Received(
             Instant at,
@@ -262,8 +264,22 @@ public record Timeline(
             @Nullable String correlationKey,
             MessageState state,
             @Nullable String reason,
-            @Nullable String messageName)
+            @Nullable String messageName,
+            int duplicates)
             implements Entry {
+
+        /** Creates the timeline entry for a message without dropped repeats. */
+        public Received(
+                Instant at,
+                long row,
+                String channel,
+                @Nullable String event,
+                @Nullable String correlationKey,
+                MessageState state,
+                @Nullable String reason,
+                @Nullable String messageName) {
+            this(at, row, channel, event, correlationKey, state, reason, messageName, 0);
+        }
 
         /**
          * Creates the timeline entry for a message that is delivered as an event registry event, not as a BPMN message.

@@ -1,6 +1,6 @@
 /** What has happened to one order, oldest first. */
 import { showAction } from "./audit.js";
-import { badge, el, time } from "./page.js";
+import { badge, count, el, time } from "./page.js";
 import { awaited, ownKey, showEnding, statusVerb } from "./status.js";
 
 /**
@@ -44,7 +44,7 @@ function showEntry(entry, order, entered) {
     case "MISSED":
       return [el("b", {}, "The wait ended"), " in ", where(entry), ", although ", el("a", { href: "#/" + entry.row }, entry.event), " had been published"];
     case "RECEIVED":
-      return [entered.has(entry.row) ? "Entered " : "Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ownKey(entry, order), ` on ${entry.channel} `, badge(entry.state, entry.reason)];
+      return [entered.has(entry.row) ? "Entered " : "Received ", el("a", { href: "#/" + entry.row }, entry.event ?? "a message"), ownKey(entry, order), ` on ${entry.channel} `, badge(entry.state, entry.reason), showRepeats(entry.duplicates)];
     case "DELIVERED":
       return [`${entry.event} triggered `, where(entry)];
     case "SENT":
@@ -54,4 +54,9 @@ function showEntry(entry, order, entered) {
     case "ACTION":
       return showAction(entry.audit);
   }
+}
+
+/** @param {number} dropped */
+function showRepeats(dropped) {
+  return dropped > 0 && [" · ", el("span", { class: "whole" }, count(dropped, "repeat"), dropped === 1 ? " was dropped" : " were dropped")];
 }
