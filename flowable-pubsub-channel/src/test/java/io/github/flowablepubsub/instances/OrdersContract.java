@@ -20,6 +20,7 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.operations.UndoDiscardContract;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * channels and the audit trail. Each database has a subclass.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OrdersContract implements OperatorListsContract, EnterContract, KeepContract {
+abstract class OrdersContract
+        implements OperatorListsContract, EnterContract, KeepContract, UndoDiscardContract, VariablesContract {
     private final List<InboxEvent> events = new CopyOnWriteArrayList<>();
     private Lab lab;
     private PubSubInboxService inbox;

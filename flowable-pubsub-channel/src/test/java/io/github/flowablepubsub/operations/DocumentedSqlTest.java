@@ -40,13 +40,13 @@ class DocumentedSqlTest {
      * The SQL statements of the docs. Each is keyed by the name in the HTML comment above it, such as
      * {@code sql: repair}.
      */
-    private record Page(Map<String, String> statements) {
+    record Page(Map<String, String> statements) {
         String get(String name) {
             return Objects.requireNonNull(statements.get(name), name);
         }
     }
 
-    private static Page page() throws IOException {
+    static Page page() throws IOException {
         Matcher matcher = Pattern.compile("<!-- sql: ([a-z-]+) -->\n```sql\n(.*?)\n```\n", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("../docs/troubleshooting.md"))
                         + Files.readString(Path.of("../docs/operations.md")));
@@ -60,7 +60,16 @@ class DocumentedSqlTest {
         Page page = page();
         assertThat(page.statements())
                 .containsOnlyKeys(
-                        "groups", "order", "message", "before", "subscriptions", "repair", "repair-many", "discard");
+                        "groups",
+                        "order",
+                        "message",
+                        "before",
+                        "subscriptions",
+                        "repair",
+                        "repair-many",
+                        "discard",
+                        "undo-discard",
+                        "undo-discard-many");
         broken.set(true);
         Database database = kind.create();
         try (Lab lab = Lab.start(database, Map.of("work", step))) {
