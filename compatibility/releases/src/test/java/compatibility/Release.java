@@ -30,7 +30,8 @@ enum Release {
     SCHEMA_4_LAST_WITHOUT_MESSAGE_NAMES("ececb9b8"),
     SCHEMA_4_LAST_WITHOUT_LOOKUP("f343a067"),
     SCHEMA_4_FIRST_WITH_LOOKUP("cc24f82a"),
-    LATEST("bb9d0587"),
+    SCHEMA_4_FIRST_WITH_AWAITED_AT("bb9d0587"),
+    LATEST("0c4dcdad"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
