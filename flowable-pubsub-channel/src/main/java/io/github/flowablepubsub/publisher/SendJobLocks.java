@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
@@ -13,9 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
-import org.flowable.engine.runtime.ProcessInstance;
 import org.flowable.job.service.JobServiceConfiguration;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +41,11 @@ final class SendJobLocks implements EngineLifecycleListener {
 
     private static final Duration MAX_DELAY = Duration.ofSeconds(20);
 
-    private final ProcessEngineConfigurationImpl engine;
     private final JobServiceConfiguration jobs;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Threads.named("pubsub-send-locks"), new ThreadPoolExecutor.DiscardPolicy());
 
     SendJobLocks(ProcessEngineConfigurationImpl engine) {
-        this.engine = engine;
         this.jobs = engine.getJobServiceConfiguration();
         thread.setRemoveOnCancelPolicy(true);
         thread.setKeepAliveTime(FIRST_DELAY.toMillis(), TimeUnit.MILLISECONDS);
@@ -107,15 +105,11 @@ final class SendJobLocks implements EngineLifecycleListener {
     }
 
     private void releaseInstance(JobEntity seen) {
-        // Unlike a lookup by id, this query reads the lock's columns.
-        ProcessInstance found = engine.getRuntimeService()
-                .createProcessInstanceQuery()
-                .processInstanceId(seen.getProcessInstanceId())
-                .singleResult();
-        if (found instanceof ExecutionEntity instance
-                && isLockOf(seen, instance.getLockOwner(), instance.getLockTime())) {
-            engine.getExecutionEntityManager().clearProcessInstanceLockTime(instance.getId());
-        }
+        Date expiry = seen.getLockExpirationTime();
+        InboxSession.of(Context.getCommandContext())
+                .engine()
+                .unlockInstance(
+                        seen.getProcessInstanceId(), jobs.getAsyncExecutor().getLockOwner(), expiry, expiry);
     }
 
     /**
