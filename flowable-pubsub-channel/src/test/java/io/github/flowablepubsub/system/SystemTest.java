@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
  * Runs randomly generated scenarios (see {@code History}) on two nodes. Then ends the simulated faults, and checks
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
- * Every fifteenth seed also runs an {@link OrderStream}, every fourth seed a scenario with plain BPMN messages
+ * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, every fourth seed a scenario with plain BPMN messages
  * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
@@ -64,6 +64,12 @@ class SystemTest {
                 .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> playStream(seed)));
     }
 
+    @TestFactory
+    Stream<DynamicTest> noInstanceStaysLockedWhenMessagesMeetTimers() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 1)
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> playTimeouts(seed)));
+    }
+
     private static LongStream seeds() {
         long first = Long.getLong("system.seed", 1);
         int histories =
@@ -79,6 +85,19 @@ class SystemTest {
         }
         try {
             new OrderStream(cluster, seed).play();
+        } catch (RuntimeException | AssertionError e) {
+            closeCluster();
+            throw e;
+        }
+    }
+
+    private void playTimeouts(long seed) {
+        if (cluster == null) {
+            cluster = new Cluster(database.create(), Cluster.SWEEP_INTERVAL);
+            TimeoutRace.deployModels(cluster.node(0));
+        }
+        try {
+            new TimeoutRace(cluster, seed).play();
         } catch (RuntimeException | AssertionError e) {
             closeCluster();
             throw e;

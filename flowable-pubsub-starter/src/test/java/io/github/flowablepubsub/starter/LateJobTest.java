@@ -113,23 +113,38 @@ class LateJobTest {
     }
 
     @Test
-    void aMessageThatMeetsATimerRaisesTheGauge() {
-        // The executor's two commands for the timer, with the delivery between them.
-        JobServiceConfiguration service = executor.getJobServiceConfiguration();
-        Job timer = jobs.moveTimerToExecutableJob(jobs.createTimerJobQuery()
-                .processInstanceId(instance)
-                .singleResult()
-                .getId());
-        jobs.executeCommand(new LockExclusiveJobCmd(timer, service));
+    void aTimersLockThatIsLeftBehindRaisesTheGauge() {
+        // A node without the plugin has locked the instance for the timer, and then finds the timer's job gone.
+        jobs.executeCommand(new LockExclusiveJobCmd(dueTimer(), executor.getJobServiceConfiguration()));
         pay();
-        jobs.executeCommand(new ExecuteAsyncRunnableJobCmd(
-                timer.getId(), service.getJobEntityManager(), service, /* unlock= */ true));
         executor.start();
         assertReported(Lock.INSTANCE);
 
         setMinute(61);
 
         assertBookedOnce();
+    }
+
+    @Test
+    void aMessageThatMeetsATimerMakesNoJobLate() {
+        // The executor's two commands for the timer, with the delivery between them.
+        JobServiceConfiguration service = executor.getJobServiceConfiguration();
+        Job timer = dueTimer();
+        jobs.executeCommand(new LockExclusiveJobCmd(timer, service));
+        pay();
+        jobs.executeCommand(new ExecuteAsyncRunnableJobCmd(
+                timer.getId(), service.getJobEntityManager(), service, /* unlock= */ true));
+
+        executor.start();
+
+        assertBookedOnce();
+    }
+
+    private Job dueTimer() {
+        return jobs.moveTimerToExecutableJob(jobs.createTimerJobQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId());
     }
 
     private void pay() {

@@ -1,0 +1,181 @@
+package io.github.flowablepubsub.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.executor.TimedOrders.Gate;
+import io.github.flowablepubsub.executor.TimedOrders.Point;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.flowable.job.service.impl.persistence.entity.JobEntity;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Lets a message meet the timer of its wait at each point of the timer's job, and checks the instance's lock. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ForgottenLocksContract {
+
+    /** Whether the job in the executor's hands knows its lock. One that was acquired in bulk does not. */
+    enum Acquired {
+        ALONE,
+        IN_BULK
+    }
+
+    private Lab lab;
+    private TimedOrders orders;
+    private String key;
+    private String instance;
+
+    abstract TestDatabase kind();
+
+    @BeforeAll
+    void start() {
+        Database database = kind().create();
+        orders = new TimedOrders(database);
+        lab = Lab.start(database, orders.beans(), settings -> settings, orders::configure);
+        lab.channel("payments", "{}");
+        orders.deploy(lab.node.engine);
+        orders.pollOften();
+    }
+
+    @BeforeEach
+    void startOrder() {
+        key = UUID.randomUUID().toString();
+        instance = lab.startOrder(TimedOrders.PROCESS, key);
+    }
+
+    @AfterEach
+    void reset() {
+        orders.reset();
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BEFORE_RUNNING, ALONE",
+        "BEFORE_RUNNING, IN_BULK",
+        "RECORDING_FAILURE, ALONE",
+        "RECORDING_FAILURE, IN_BULK"
+    })
+    void anOrderWhoseMessageMeetsItsTimerIsBookedOnce(Point point, Acquired acquired) {
+        Gate timer = fireTimerUntil(point, job -> acquire(job, acquired));
+        pay();
+        assertThat(orders.lockOf(instance)).as("the timer's lock").isNotEmpty();
+        assertThat(orders.booked).isEmpty();
+
+        timer.finishJob();
+
+        assertBookedOnce();
+    }
+
+    @Test
+    void aTimerThatHasLockedNothingLeavesTheLockOfTheRunningBooking() {
+        Gate timer = orders.stopAt(Point.BEFORE_LOCKING);
+        JobEntity job = orders.fireTimer(instance);
+        timer.awaitThread();
+        Gate booking = orders.stopAt(Point.BOOKING);
+        pay();
+        booking.awaitThread();
+        // Two jobs that a node acquires in one millisecond have equal locks.
+        job.setLockExpirationTime(
+                lab.node.engine.getManagementService().createJobQuery().processInstanceId(instance).list().stream()
+                        .map(booked -> ((JobEntity) booked).getLockExpirationTime())
+                        .findFirst()
+                        .orElseThrow());
+
+        assertLockSurvives(timer);
+
+        booking.open();
+        assertBookedOnce();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BEFORE_RUNNING", "RECORDING_FAILURE"})
+    void aLockThatHasExpiredAndWasTakenByTheBookingSurvives(Point point) {
+        Gate timer = fireTimerUntil(
+                point, job -> job.setLockExpirationTime(Date.from(Instant.now().minusSeconds(1))));
+        Gate booking = orders.stopAt(Point.BOOKING);
+        pay();
+        booking.awaitThread();
+
+        assertLockSurvives(timer);
+
+        booking.open();
+        assertBookedOnce();
+    }
+
+    /** A node whose clock is ahead takes a lock that has not expired by this node's clock. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    BEFORE_RUNNING    | ALONE   | LOCK_OWNER_ = 'another node'
+                    RECORDING_FAILURE | IN_BULK | LOCK_OWNER_ = 'another node'
+                    BEFORE_RUNNING    | IN_BULK | LOCK_TIME_ = LOCK_TIME_ + interval '1' hour
+                    RECORDING_FAILURE | ALONE   | LOCK_TIME_ = LOCK_TIME_ + interval '1' second
+                    """)
+    void theLockOfAnotherNodeOrJobSurvives(Point point, Acquired acquired, String otherLock) {
+        Gate timer = fireTimerUntil(point, job -> acquire(job, acquired));
+        pay();
+        setOnInstance(otherLock);
+
+        assertLockSurvives(timer);
+
+        setOnInstance("LOCK_TIME_ = null, LOCK_OWNER_ = null");
+        assertBookedOnce();
+    }
+
+    private Gate fireTimerUntil(Point point, Consumer<JobEntity> beforeLocking) {
+        Gate locking = orders.stopAt(Point.BEFORE_LOCKING);
+        JobEntity job = orders.fireTimer(instance);
+        locking.awaitThread();
+        beforeLocking.accept(job);
+        Gate timer = orders.stopAt(point);
+        locking.open();
+        timer.awaitThread();
+        return timer;
+    }
+
+    private static void acquire(JobEntity job, Acquired acquired) {
+        if (acquired == Acquired.IN_BULK) {
+            job.setLockOwner(null);
+            job.setLockExpirationTime(null);
+        }
+    }
+
+    private void pay() {
+        lab.complete("payments", key, "DONE");
+    }
+
+    private void setOnInstance(String columns) {
+        lab.database.update("update ACT_RU_EXECUTION set " + columns + " where ID_ = '" + instance + "'");
+    }
+
+    private void assertLockSurvives(Gate timer) {
+        List<String> lock = orders.lockOf(instance);
+        timer.finishJob();
+        assertThat(orders.lockOf(instance)).isNotEmpty().isEqualTo(lock);
+    }
+
+    private void assertBookedOnce() {
+        orders.awaitEnd(instance);
+        assertThat(orders.booked).containsExactly(instance);
+    }
+}
