@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.store.MessageUpdates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -107,6 +108,11 @@ record OurRelay(boolean handedOver) implements Side {
                 new DelegateExpressions(node.eventRegistry()),
                 (channel, revision) -> "");
         return new SweptRelay(new Relay(
-                context, capacity, new Rekeying(reader, node.store()), SWEEP_INTERVAL, channel -> false, change -> {}));
+                context,
+                capacity,
+                new Rekeying(reader, new MessageUpdates(channel -> List.of())),
+                SWEEP_INTERVAL,
+                channel -> false,
+                change -> {}));
     }
 }

@@ -16,6 +16,7 @@ import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
 import java.util.Set;
@@ -29,11 +30,11 @@ import java.util.Set;
 public final class Rekeying {
 
     private final MessageReader reader;
-    private final MessageStore store;
+    private final MessageUpdates updates;
 
-    public Rekeying(MessageReader reader, MessageStore store) {
+    public Rekeying(MessageReader reader, MessageUpdates updates) {
         this.reader = reader;
-        this.store = store;
+        this.updates = updates;
     }
 
     sealed interface Result {}
@@ -79,12 +80,12 @@ public final class Rekeying {
         }
         NewMessage keyed = read.row(channel.id(), message, row.content(), null, null);
         boolean outdated = improves(row, read)
-                || (read.reading() instanceof ReadResult.Events && store.hasOutdatedKey(session, row, keyed));
+                || (read.reading() instanceof ReadResult.Events && updates.hasOutdatedKey(session, row, keyed));
         // Read the keys twice: keys that differ on every read would move the row between lanes forever.
         if (!outdated || !read.hasKeysOf(keys.read(channel, message, pubsubOrderingKey))) {
             return unchanged;
         }
-        MessageStore.Deduplicated result = store.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
+        MessageStore.Deduplicated result = updates.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
         if (rejection != null) {
             return new Rejected(rejection);

@@ -35,6 +35,7 @@ import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.subscriber.ConsumerManager;
 import io.github.flowablepubsub.subscriber.ConsumerPauses;
@@ -117,6 +118,7 @@ final class Components {
                 engine, channels, settings.showPayload, settings.consoleUrl, this::offerRepaired, events::publish);
         transactions = new InboxTransactions(engine.getCommandExecutor(), engine.getDataSource(), jobs::follow);
         store = new MessageStore(transactions, channels::predecessors, settings.storeHooks, publishTolerance(settings));
+        MessageUpdates updates = new MessageUpdates(channels::predecessors);
         paused = new PausedChannels(transactions);
         DatabaseProbe probe = new DatabaseProbe(transactions);
 
@@ -134,7 +136,12 @@ final class Components {
                 new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout),
                 new DeliveryReporter(events));
         relay = new Relay(
-                delivery, capacity, new Rekeying(reader, store), settings.sweepInterval, paused::contains, this::wake);
+                delivery,
+                capacity,
+                new Rekeying(reader, updates),
+                settings.sweepInterval,
+                paused::contains,
+                this::wake);
         // Without a relay of its own, a node leaves the rows that it sets to OPEN to another node's sweep.
         Duration handOver = settings.relayEnabled ? Duration.ZERO : settings.sweepInterval;
         wakeUps = new WakeUps(
@@ -173,7 +180,7 @@ final class Components {
                 settings.ignoredFindings,
                 InstantSource.system());
         MessageEditor editor =
-                new MessageEditor(channels, reader, delivery.correlator().queries(), store);
+                new MessageEditor(channels, reader, delivery.correlator().queries(), store, updates);
         monitor = new InstanceMonitor(transactions, channels, events);
         EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels, monitor);
         inbox = new PubSubInboxService(

@@ -4,7 +4,6 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -17,7 +16,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,10 +25,7 @@ import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores and deduplicates messages. Also updates the event, correlation, order and deduplication keys of stored
- * messages. Thread safe.
- */
+/** Stores and deduplicates new messages. Thread safe. */
 @Internal
 public final class MessageStore {
 
@@ -174,123 +169,11 @@ public final class MessageStore {
         HookCalls.storing(hooks, session, fresh);
     }
 
-    /**
-     * Returns whether {@link #rekey} would change the row's deduplication key or body hash. The hash changes if the row
-     * was stored before its event definition named the header fields.
-     */
-    public boolean hasOutdatedKey(InboxSession session, InboxRow row, NewMessage message) {
-        return lacksKey(row, message)
-                || (holdsKey(row, message)
-                        && !message.bodyHash()
-                                .equals(session.actions().dedupKeys(row.id()).bodyHash()));
-    }
-
-    /**
-     * Returns whether the message has a deduplication key, but the row was stored either without a key or with that key
-     * minus its tenant prefix.
-     */
-    private static boolean lacksKey(InboxRow row, NewMessage message) {
-        String key = message.dedupKey();
-        return key != null
-                && !holdsKey(row, message)
-                && (row.dedupKey() == null || row.dedupKey().equals(DeduplicationKeys.withoutTenant(key, message)));
-    }
-
-    private static boolean holdsKey(InboxRow row, NewMessage message) {
-        return row.dedupKey() != null && row.dedupKey().equals(message.dedupKey());
-    }
-
-    /**
-     * Replaces the event, correlation and order keys of an open row with the keys just read from its message. An
-     * existing deduplication key is kept, unless it lacks the tenant prefix. Requires the lock of the row's current
-     * lane.
-     *
-     * @return the message with its new keys, or the id of the message that it duplicates
-     */
-    public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
-        Deduplicated result;
-        if (lacksKey(row, message)) {
-            release(session, message, row.id(), row.dedupKey());
-            result = keys(session, message.channel(), policy).takeAgain(message);
-        } else {
-            result = Deduplicated.of(holdsKey(row, message) ? message : withKey(message, null));
-        }
-        result.fresh().forEach(keyed -> move(session, row.id(), row.lane(), row.eventKey(), keyed));
-        return result;
-    }
-
-    private static void release(InboxSession session, NewMessage message, long row, @Nullable String dedupKey) {
-        if (dedupKey != null) {
-            session.inbox()
-                    .releaseKeys(
-                            message.channel(), List.of(new CleanupMapper.Finished(row, message.messageId(), dedupKey)));
-        }
-    }
-
-    /**
-     * Replaces a row's content, and derives its keys as for a new message. An exact copy of the original content is
-     * still a duplicate. Requires the lock of the row's current lane.
-     *
-     * @return the message with its new keys, or the id of the message that it duplicates
-     */
-    public Deduplicated edit(InboxSession session, InboxMessage row, NewMessage edited, KeyPolicy policy) {
-        ActionMapper actions = session.actions();
-        actions.keepOriginal(
-                row.id(),
-                Objects.requireNonNull(session.operators().content(row.id())).body());
-        ActionMapper.DedupKeys held = actions.dedupKeys(row.id());
-        String current = held.current();
-        if (!Objects.equals(current, held.original())) {
-            release(session, edited, row.id(), current);
-        }
-        actions.edit(row.id(), edited);
-
-        // Don't park an edited row for a deduplication conflict with its own original content, or for the conflict that
-        // it was already parked for.
-        String wanted = edited.dedupKey();
-        boolean keepsKey = wanted != null && wanted.equals(held.original());
-        boolean accepted = keepsKey
-                || (wanted != null
-                        && DeduplicationKeys.conflictKey(wanted, held.bodyHash(), row.eventKey())
-                                .equals(current));
-        Deduplicated result = keys(
-                        session,
-                        row.channel(),
-                        accepted
-                                ? new KeyPolicy(policy.window(), /* ignoreConflicts= */ false, policy.isBroadcast())
-                                : policy)
-                .takeAgain(edited);
-        if (accepted && !result.fresh().isEmpty()) {
-            result = Deduplicated.of(withKey(edited, result.fresh().get(0).dedupKey()));
-        }
-        NewMessage keyed = result.fresh().isEmpty()
-                ? withKey(edited, keepsKey ? wanted : null)
-                : result.fresh().get(0);
-        move(session, row.id(), row.lane(), row.eventKey(), keyed);
-        return result;
-    }
-
-    private static NewMessage withKey(NewMessage message, @Nullable String dedupKey) {
-        return NewMessages.with(message, message.messageId(), dedupKey, null, null);
-    }
-
-    /**
-     * Writes a row's new event, correlation, order and deduplication keys. If the row's lane or event changes, the next
-     * message that the row was holding back becomes due.
-     */
-    private static void move(InboxSession session, long id, Lane from, @Nullable String fromEvent, NewMessage keyed) {
-        createLanes(session, keyed.channel(), List.of(keyed));
-        session.inbox().rekey(id, keyed);
-        if (fromEvent != null && !(from.equals(keyed.lane()) && fromEvent.equals(keyed.eventKey()))) {
-            session.openHeldBack(from, fromEvent);
-        }
-    }
-
     private static Set<String> ids(List<NewMessage> messages) {
         return messages.stream().map(NewMessage::messageId).collect(Collectors.toSet());
     }
 
-    private static void createLanes(InboxSession session, ChannelId channel, List<NewMessage> messages) {
+    static void createLanes(InboxSession session, ChannelId channel, List<NewMessage> messages) {
         Collection<String> missing =
                 messages.stream().map(NewMessage::orderKey).collect(Collectors.toCollection(TreeSet::new));
         session.inbox().existingLanes(channel, missing).forEach(missing::remove);
@@ -310,22 +193,19 @@ public final class MessageStore {
             InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
         // Look for duplicates before inserting: the insert of a duplicate would block while the original row is being
         // delivered.
-        Deduplicated byId = Redeliveries.separate(session, withPredecessors(channel), tolerance, messages);
+        List<ChannelId> channels = withPredecessors(channel, predecessors);
+        Deduplicated byId = Redeliveries.separate(session, channels, tolerance, messages);
         if (byId.fresh().stream().allMatch(message -> message.dedupKey() == null)) {
             return byId;
         }
-        return keys(session, channel, policy).take(byId.fresh(), byId.duplicateIds());
-    }
-
-    private DeduplicationKeys keys(InboxSession session, ChannelId channel, KeyPolicy policy) {
-        return new DeduplicationKeys(session, withPredecessors(channel), policy);
+        return new DeduplicationKeys(session, channels, policy).take(byId.fresh(), byId.duplicateIds());
     }
 
     /**
      * Returns the channels whose Pub/Sub subscription this channel has taken over, then the channel itself. The channel
      * comes last so that its rows take precedence.
      */
-    private List<ChannelId> withPredecessors(ChannelId channel) {
+    static List<ChannelId> withPredecessors(ChannelId channel, Function<ChannelId, List<ChannelId>> predecessors) {
         List<ChannelId> all = new ArrayList<>(predecessors.apply(channel));
         all.add(channel);
         return all;
