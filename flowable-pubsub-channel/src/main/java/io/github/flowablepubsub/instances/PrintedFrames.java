@@ -33,6 +33,7 @@ final class PrintedFrames {
     private List<StackTraceElement> frames = new ArrayList<>();
     private List<StackTraceElement> enclosing = List.of();
     private boolean afterFrame;
+    private String previous = "";
 
     private PrintedFrames(String outermost) {
         exceptions.add(new Thrown(outermost, frames));
@@ -51,7 +52,11 @@ final class PrintedFrames {
     private void read(String line) {
         Matcher header = HEADER.matcher(line);
         // As in RootCause, the same words within a message are no header.
-        if (afterFrame && header.lookingAt()) {
+        boolean mayBeHeader = line.startsWith("\t")
+                ? afterFrame
+                : RootCause.FRAME.matcher(previous).lookingAt();
+        previous = line;
+        if (mayBeHeader && header.lookingAt()) {
             begin(header.group(1), header.group(2));
             afterFrame = line.startsWith("\t");
         } else {

@@ -33,7 +33,7 @@ record RootCause(@Nullable String exception, @Nullable String message) {
      * Matches the start of a stack trace line after an exception's message. Allows several tabs, because suppressed
      * exceptions are indented further.
      */
-    private static final Pattern FRAME = Pattern.compile("\\t+(?:at |\\.\\.\\. |Suppressed: )");
+    static final Pattern FRAME = Pattern.compile("\\t+(?:at |\\.\\.\\. |Suppressed: )");
 
     private static final int MAX_MESSAGE = 1000;
     private static final int TRACES_PER_QUERY = 200;

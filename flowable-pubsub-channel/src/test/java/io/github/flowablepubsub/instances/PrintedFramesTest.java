@@ -38,6 +38,16 @@ class PrintedFramesTest {
     }
 
     @Test
+    void aSuppressedExceptionsMessageDoesNotBecomeTheCauseWhoseFramesAreShown() {
+        Throwable failure = at(new IllegalStateException(), STEP, ENGINE);
+        Throwable quoting = at(new Exception("No card\nCaused by: a.Quote"), "com.shop.Nested");
+        failure.addSuppressed(at(new Exception("closing", quoting), "com.shop.Closing"));
+
+        assertThat(PrintedFrames.select(Throwables.getStackTraceAsString(failure)))
+                .startsWith("at " + STEP);
+    }
+
+    @Test
     void anExternalWorkersTextHasNoFrames() {
         assertThat(PrintedFrames.select("")).isNull();
         assertThat(PrintedFrames.select("Failed\n\tat noon\n\t... 99999999999 more\n\t... 7 more"))
