@@ -29,8 +29,9 @@ final class FailedJobQuery {
         Map<String, RootCause> causes = new HashMap<>();
         Map<String, @Nullable String> frames = new HashMap<>();
         RootCause.load(mapper, stackTraces, (id, text) -> {
-            causes.put(id, RootCause.parse(text));
-            frames.put(id, PrintedFrames.select(text));
+            PrintedTrace trace = new PrintedTrace(text);
+            causes.put(id, trace.rootCause());
+            frames.put(id, trace.selectedFrames());
         });
         return rows.stream()
                 .map(row -> {

@@ -7,8 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class RootCauseTest {
 
+    private static RootCause parse(String trace) {
+        return new PrintedTrace(trace).rootCause();
+    }
+
     private static RootCause of(Throwable failure) {
-        return RootCause.parse(Throwables.getStackTraceAsString(failure));
+        return parse(Throwables.getStackTraceAsString(failure));
     }
 
     @Test
@@ -32,8 +36,8 @@ class RootCauseTest {
     void aStackTraceWithWindowsLineEndingsGivesTheSameRootCause() {
         String trace = "a.Wrapper: Outer\n\tat a.B.c(B.java:1)\nCaused by: a.Root: One\n\ttwo\n\t... 1 more\n";
 
-        assertThat(RootCause.parse(trace.replace("\n", "\r\n")))
-                .isEqualTo(RootCause.parse(trace))
+        assertThat(parse(trace.replace("\n", "\r\n")))
+                .isEqualTo(parse(trace))
                 .isEqualTo(new RootCause("a.Root", "One\n\ttwo"));
     }
 

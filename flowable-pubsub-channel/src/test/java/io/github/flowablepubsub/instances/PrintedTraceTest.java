@@ -6,11 +6,12 @@ import com.google.common.base.Throwables;
 import io.github.flowablepubsub.support.StackFrames;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class PrintedFramesTest {
+class PrintedTraceTest {
     private static final String STEP = "com.shop.Step";
     private static final String ENGINE = "org.flowable.job.service.impl.cmd.ExecuteJobCmd";
 
@@ -31,10 +32,10 @@ class PrintedFramesTest {
     void aPrintedTraceGivesTheSameFramesAsItsException(Throwable failure) {
         String trace = Throwables.getStackTraceAsString(failure);
 
-        assertThat(PrintedFrames.select(trace))
+        assertThat(select(trace))
                 .startsWith("at ")
                 .isEqualTo(StackFrames.unindented(StackFrames.of(failure)))
-                .isEqualTo(PrintedFrames.select(trace.replaceAll("\r?\n", "\r\n")));
+                .isEqualTo(select(trace.replaceAll("\r?\n", "\r\n")));
     }
 
     @Test
@@ -43,14 +44,13 @@ class PrintedFramesTest {
         Throwable quoting = at(new Exception("No card\nCaused by: a.Quote"), "com.shop.Nested");
         failure.addSuppressed(at(new Exception("closing", quoting), "com.shop.Closing"));
 
-        assertThat(PrintedFrames.select(Throwables.getStackTraceAsString(failure)))
-                .startsWith("at " + STEP);
+        assertThat(select(Throwables.getStackTraceAsString(failure))).startsWith("at " + STEP);
     }
 
     @Test
     void anExternalWorkersTextHasNoFrames() {
-        assertThat(PrintedFrames.select("")).isNull();
-        assertThat(PrintedFrames.select("Failed\n\tat noon\n\t... 99999999999 more\n\t... 7 more"))
+        assertThat(select("")).isNull();
+        assertThat(select("Failed\n\tat noon\n\t... 99999999999 more\n\t... 7 more"))
                 .isNull();
     }
 
@@ -58,7 +58,11 @@ class PrintedFramesTest {
     void imitatedCausesGiveAShortText() {
         String trace = "a.Outer" + "\n\tat a.B.c(B.java:1)\n\t... 999999 more\nCaused by: a.Inner".repeat(50_000);
 
-        assertThat(String.valueOf(PrintedFrames.select(trace))).hasSizeLessThanOrEqualTo(StackFrames.MAX_LENGTH);
+        assertThat(String.valueOf(select(trace))).hasSizeLessThanOrEqualTo(StackFrames.MAX_LENGTH);
+    }
+
+    private static @Nullable String select(String trace) {
+        return new PrintedTrace(trace).selectedFrames();
     }
 
     private static Throwable at(Throwable failure, String... classes) {
