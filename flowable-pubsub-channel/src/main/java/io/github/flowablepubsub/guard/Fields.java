@@ -1,18 +1,21 @@
 package io.github.flowablepubsub.guard;
 
+import io.github.flowablepubsub.Internal;
 import org.apache.ibatis.reflection.DefaultReflectorFactory;
 import org.apache.ibatis.reflection.MetaObject;
 import org.apache.ibatis.reflection.ReflectorFactory;
 import org.apache.ibatis.reflection.SystemMetaObject;
 
 /** Accesses the properties of Flowable's objects by name. Its commands and value trackers have no getters. */
-final class Fields {
+@Internal
+public final class Fields {
 
     private static final ReflectorFactory REFLECTORS = new DefaultReflectorFactory();
 
     private Fields() {}
 
-    static MetaObject of(Object object) {
+    /** Returns the properties and fields of the object. */
+    public static MetaObject of(Object object) {
         return MetaObject.forObject(
                 object,
                 SystemMetaObject.DEFAULT_OBJECT_FACTORY,

@@ -2,9 +2,8 @@ package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.FailureText;
-import io.github.flowablepubsub.support.CloseListener;
 import io.github.flowablepubsub.support.Texts;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.flowable.common.engine.api.FlowableTaskAlreadyClaimedException;
@@ -26,25 +25,25 @@ public final class LookupCalls {
     private final CommandContext delivery = Context.getCommandContext();
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
-    private final HeldValues values = new HeldValues(revisions, this::writeBack);
-    private final HeldEntities entities = new HeldEntities(revisions, this::writeBack);
-    private final WriteBacks writeBacks = new WriteBacks();
     private final TriggerCheck triggers;
+    private final InPlaceSaver changesInPlace;
 
     /**
      * Creates the guard for one answer of a look-up, in the current command.
      *
      * @param expression names the look-up in an error
+     * @param changesInPlace creates the saver for {@link #actAndSaveChangesInPlace}
      */
-    public LookupCalls(String expression, Tokens tokens) {
+    public LookupCalls(String expression, Tokens tokens, Function<ReadRevisions, InPlaceSaver> changesInPlace) {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
+        this.changesInPlace = changesInPlace.apply(revisions);
         // The first call detaches the variables that a hook has read.
-        TrackedValue.saveAllOf(delivery);
+        ValueWatchers.saveNow(delivery);
     }
 
     /**
-     * Runs the look-up. What it changes in place is saved only if its action runs.
+     * Runs the look-up. The saver notes its results, because only its answer tells whether they are needed.
      *
      * @param onResult may replace the result of each call
      * @throws LookupMistakeException if the look-up has changed an instance
@@ -55,7 +54,7 @@ public final class LookupCalls {
         try {
             answer = guard.failures.watch(guard, lookup);
         } finally {
-            noteLazyLoads();
+            noteLazyLoads(changesInPlace);
         }
         if (guard.hasChangedAnInstance()) {
             throw new LookupMistakeException(FailureText.lookup(expression)
@@ -66,18 +65,25 @@ public final class LookupCalls {
         return answer;
     }
 
-    /** Runs an action that the look-up has returned. */
+    /** Runs an action that the look-up has returned. The values and tasks that its calls return are copies. */
     public void act(Runnable action) {
-        InAction guard = new InAction();
+        act(action, InPlaceSaver.NONE);
+    }
+
+    /** Runs the action of a deprecated delivery, and saves what the look-up or the action has changed in place. */
+    public void actAndSaveChangesInPlace(Runnable action) {
+        act(action, changesInPlace);
+    }
+
+    private void act(Runnable action, InPlaceSaver saver) {
+        InAction guard = new InAction(saver);
         boolean unused = guard.failures.watch(guard, () -> {
             action.run();
             return true;
         });
         guard.failures.requireNone();
-        noteLazyLoads();
-        entities.saveAtEnd();
-        values.saveAtEnd();
-        writeBacks.requireNoneUndone();
+        noteLazyLoads(saver);
+        saver.saveAtEnd();
     }
 
     private final class InLookup implements EngineCalls.Guard {
@@ -100,8 +106,9 @@ public final class LookupCalls {
             changedBetweenCalls |= sinceLastCall.any();
             try {
                 return (T) onResult.apply(failures.recordingFailure(() -> {
-                    noteLazyLoads();
-                    return inOwnCommand(() -> execute(command, call, failures));
+                    noteLazyLoads(changesInPlace);
+                    return revisions.inNestedCommand(
+                            () -> execute(command, call, failures), result -> changesInPlace.noteCall(command, result));
                 }));
             } finally {
                 sinceLastCall = EntityChanges.fromNow();
@@ -117,18 +124,24 @@ public final class LookupCalls {
 
         private final CaughtFailures failures =
                 new CaughtFailures("action of the look-up " + Texts.printable(expression));
+        private final InPlaceSaver saver;
+
+        InAction(InPlaceSaver saver) {
+            this.saver = saver;
+        }
 
         @Override
         public <T> T around(Command<T> command, Supplier<T> call) {
             return failures.recordingFailure(() -> {
-                noteLazyLoads();
-                entities.saveBefore(command);
-                values.saveBefore(command);
-                return inOwnCommand(() -> {
-                    triggers.check(command);
-                    entities.refreshTasksOf(command);
-                    return execute(command, call, failures);
-                });
+                noteLazyLoads(saver);
+                saver.saveBefore(command);
+                return revisions.inNestedCommand(
+                        () -> {
+                            triggers.check(command);
+                            saver.refreshArgumentsOf(command);
+                            return execute(command, call, failures);
+                        },
+                        result -> saver.noteCall(command, result));
             });
         }
     }
@@ -137,10 +150,6 @@ public final class LookupCalls {
         try {
             T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
             EndedBranches.updateTheirScopes();
-            afterFlush(flushed -> {
-                entities.noteCall(cache, command, result);
-                values.noteCall(flushed, command, result);
-            });
             return result;
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {
@@ -160,37 +169,10 @@ public final class LookupCalls {
         }
     }
 
-    private void writeBack(Runnable work) {
-        boolean unused = inOwnCommand(() -> {
-            work.run();
-            afterFlush(flushed -> writeBacks.note(cache));
-            return true;
-        });
-    }
-
-    private <T> T inOwnCommand(Supplier<T> work) {
-        return NestedCommand.call(
-                () -> {
-                    T result = work.get();
-                    revisions.requireCurrentIfChanged();
-                    return result;
-                },
-                revisions::note);
-    }
-
-    private static void afterFlush(Consumer<CommandContext> work) {
-        Context.getCommandContext().addCloseListener(new CloseListener() {
-            @Override
-            public void afterSessionsFlush(CommandContext flushed) {
-                work.accept(flushed);
-            }
-        });
-    }
-
     /** Between two calls, the getters of returned entities load into the delivery's own command. */
-    private void noteLazyLoads() {
+    private void noteLazyLoads(InPlaceSaver saver) {
         revisions.note(cache);
-        entities.noteLazyLoads(cache);
-        values.noteLazyLoads(delivery);
+        saver.noteLazyLoads();
+        ValueWatchers.drop(delivery);
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.CloseListener;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.flowable.common.engine.api.FlowableException;
@@ -40,14 +41,22 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
      */
     private static final CommandConfig OWN_CONTEXT = new CommandConfig().transactionNotSupported();
 
-    private final Supplier<T> work;
     private final CommandContext outer = Context.getCommandContext();
     private final DbSqlSession session = outer.getSession(DbSqlSession.class);
     private final EntityCache entities = outer.getSession(EntityCache.class);
     private @Nullable CommandContext nested;
 
-    private NestedCommand(Supplier<T> work) {
-        this.work = work;
+    /** Both are dropped at the end: a deferred listener keeps this command, and must not keep the call's values too. */
+    private @Nullable Supplier<T> work;
+
+    private @Nullable Runnable afterFlush;
+
+    private NestedCommand(Supplier<T> work, Consumer<T> afterFlush) {
+        this.work = () -> {
+            T result = work.get();
+            this.afterFlush = () -> afterFlush.accept(result);
+            return result;
+        };
     }
 
     /**
@@ -57,7 +66,12 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
      * @param flushed receives the entity cache after the work's changes are flushed, just before the cache is cleared
      */
     public static <T> T call(Supplier<T> work, Consumer<EntityCache> flushed) {
-        return new NestedCommand<>(work).run(flushed);
+        return call(work, result -> {}, flushed);
+    }
+
+    /** Also passes the result to {@code afterFlush}, while the nested context is still the current one. */
+    static <T> T call(Supplier<T> work, Consumer<T> afterFlush, Consumer<EntityCache> flushed) {
+        return new NestedCommand<>(work, afterFlush).run(flushed);
     }
 
     /**
@@ -72,7 +86,8 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         CommandExecutor executor = outer.getCommandExecutor();
         CommandInterceptor opener = contextInterceptor(executor);
         if (opener == null) {
-            return work.get(); // without a nested context, the work is still correct, but slower
+            return Objects.requireNonNull(work)
+                    .get(); // without a nested context, the work is still correct, but slower
         }
         session.flush();
         clearCaches();
@@ -91,6 +106,8 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         } finally {
             // Close listeners of the nested context run later, and would otherwise open sessions that nobody closes.
             shareSessions();
+            work = null;
+            afterFlush = null;
         }
     }
 
@@ -126,9 +143,16 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         context.addCloseListener(this);
         shareSessions();
         try {
-            return work.get();
+            return Objects.requireNonNull(work).get();
         } catch (RuntimeException | Error e) {
             throw new Unlogged(e);
+        }
+    }
+
+    @Override
+    public void afterSessionsFlush(CommandContext context) {
+        if (afterFlush != null) {
+            afterFlush.run();
         }
     }
 
@@ -156,7 +180,10 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         List<CommandContextCloseListener> listeners = context.getCloseListeners();
         for (int i = listeners.indexOf(this) + 1; i < listeners.size(); i++) {
             // Replace the listener instead of removing it, because Flowable is iterating over this list.
-            outer.addCloseListener(new Deferred(listeners.set(i, Deferred.NONE), context));
+            CommandContextCloseListener listener = listeners.set(i, Deferred.NONE);
+            if (!ValueWatchers.isOne(listener)) { // it has done its work, and would only keep its value in memory
+                outer.addCloseListener(new Deferred(listener, context));
+            }
         }
     }
 

@@ -1,8 +1,11 @@
 package io.github.flowablepubsub.guard;
 
+import io.github.flowablepubsub.Internal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ibatis.reflection.MetaObject;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.db.HasRevision;
@@ -18,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Extends Flowable's optimistic locking over all calls of a look-up and its action. Each call loads its entities anew.
  * Without this class, a trigger would therefore skip a wait if the application has moved the token since the query.
  */
-final class ReadRevisions {
+@Internal
+public final class ReadRevisions {
 
     /** The fields in which Flowable's commands name their token or task. */
     private static final Map<String, Class<? extends Entity>> TARGETS = Map.of(
@@ -35,6 +39,22 @@ final class ReadRevisions {
     /** The revision at which each row was first read. A row that the transaction writes is locked, and is removed. */
     private final Map<Row, Integer> revisions = new HashMap<>();
 
+    /**
+     * Runs the work as a {@link NestedCommand}, which fails if it would overwrite another transaction's change.
+     *
+     * @param afterFlush gets the result while the nested command is still open
+     */
+    public <T> T inNestedCommand(Supplier<T> work, Consumer<T> afterFlush) {
+        return NestedCommand.call(
+                () -> {
+                    T result = work.get();
+                    requireCurrentIfChanged();
+                    return result;
+                },
+                afterFlush,
+                this::note);
+    }
+
     /** Notes the entities of a cache whose changes are being flushed. */
     void note(EntityCache entities) {
         forEach(entities, (entity, changed) -> {
@@ -47,7 +67,7 @@ final class ReadRevisions {
     }
 
     /** Checks the entities that the running call is about to write. */
-    void requireCurrentIfChanged() {
+    private void requireCurrentIfChanged() {
         forEach(CommandContextUtil.getEntityCache(), (entity, changed) -> {
             if (changed) {
                 requireCurrent(entity);
@@ -63,7 +83,7 @@ final class ReadRevisions {
     }
 
     /** Checks all entities that the running call has loaded. */
-    void requireAllCurrent() {
+    public void requireAllCurrent() {
         forEach(CommandContextUtil.getEntityCache(), (entity, changed) -> requireCurrent(entity));
     }
 
@@ -80,8 +100,7 @@ final class ReadRevisions {
     }
 
     /** Loads a detached entity again, and checks it. Returns null if this transaction has deleted it. */
-    @Nullable
-    Entity reload(Entity detached) {
+    public @Nullable Entity reload(Entity detached) {
         return reload(new Row(detached));
     }
 

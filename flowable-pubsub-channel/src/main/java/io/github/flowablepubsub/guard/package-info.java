@@ -2,8 +2,9 @@
  * Guards the calls that the application's code makes to Flowable inside one of the plugin's transactions.
  *
  * <p><b>A look-up and its action behave like one {@code @Transactional} method:</b> each call sees the earlier calls'
- * writes, and all commit together. Consumers and hooks also share the plugin's command, because they run beside its
- * loaded entities. Where code that was right in a subscriber would go wrong, the delivery fails.
+ * writes, and all commit together. What a call returns is a copy. Consumers and hooks also share the plugin's command,
+ * because they run beside its loaded entities. Where code that was right in a subscriber would go wrong, the delivery
+ * fails.
  *
  * <ul>
  *   <li>{@code EngineCalls} intercepts the calls.
@@ -14,9 +15,8 @@
  *   <li>{@code InnerTransactions} keeps Flowable's listeners out of the application's own transactions.
  *   <li>{@code ReadRevisions} extends optimistic locking over all calls.
  *   <li>{@code EndedBranches} extends it to the scope of an ended branch.
- *   <li>{@code HeldValues} saves the lists and JSON values that an action changes in place.
- *   <li>{@code HeldEntities} does the same for tasks and other entities.
- *   <li>{@code WriteBacks} checks that no savepoint has undone what those two have saved.
+ *   <li>{@code ValueWatchers} keeps Flowable from saving a returned value after its call has ended.
+ *   <li>{@code InPlaceSaver} lets the package {@code inplace} save such values for the deprecated deliveries.
  *   <li>{@code PendingContinuations} makes a message early while its token's job is pending.
  *   <li>{@code TriggerCheck} refuses a trigger whose token has moved, or whose job is pending.
  * </ul>

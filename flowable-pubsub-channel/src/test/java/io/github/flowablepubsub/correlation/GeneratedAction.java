@@ -30,6 +30,10 @@ final class GeneratedAction {
     private final int seed;
     private final List<String> journal = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
+
+    /** The lists that the action has read or set, and goes on changing. */
+    private final List<List<Integer>> copies = new ArrayList<>();
+
     private final String deployment;
 
     /** Whether a call has failed after one of its steps, as a called process does under a suspended caller. */
@@ -49,13 +53,18 @@ final class GeneratedAction {
                 .getId();
     }
 
+    /** A step's change in place is saved. This one gives the same result in any order of parallel steps. */
     void step(DelegateExecution execution) {
+        if (execution.getVariable("items") instanceof List<?> items) {
+            items.removeIf(item -> (Integer) item % 2 == 1);
+        }
         steps.add(execution.getProcessInstanceBusinessKey() + " " + execution.getCurrentActivityId() + " "
-                + execution.getVariable("x"));
+                + execution.getVariable("x") + " " + execution.getVariable("items"));
     }
 
     String start(String order) {
-        runtime.startProcessInstanceByKey("order", order, Map.of("x", 0, "left", order.equals("a")));
+        runtime.startProcessInstanceByKey(
+                "order", order, Map.of("x", 0, "items", new ArrayList<>(List.of(1, 2, 3)), "left", order.equals("a")));
         return "started";
     }
 
@@ -64,6 +73,9 @@ final class GeneratedAction {
         for (int calls = random.nextInt(2, 11); calls > 0; calls--) {
             String order = random.nextInt(4) == 0 ? "b" : "a";
             note(order + ": " + call(order, random.split()));
+            if (!copies.isEmpty() && random.nextBoolean()) {
+                copies.get(random.nextInt(copies.size())).add(random.nextInt(100));
+            }
         }
     }
 
@@ -79,11 +91,11 @@ final class GeneratedAction {
             return start(order);
         }
         String id = instance.getId();
-        int kind = random.nextInt(14);
+        int kind = random.nextInt(20);
         try {
             switch (kind) {
                 case 0 -> runtime.setVariable(id, "x", random.nextInt(100));
-                case 1 -> runtime.setVariable(id, "x", new ArrayList<>(List.of(random.nextInt(100))));
+                case 1 -> runtime.setVariable(id, "x", hold(new ArrayList<>(List.of(random.nextInt(100)))));
                 case 2 -> runtime.removeVariable(id, "x");
                 case 3 -> runtime.deleteProcessInstance(id, "cancelled");
                 case 4 -> {
@@ -104,6 +116,9 @@ final class GeneratedAction {
                 case 6 -> {
                     return stateOf(order);
                 }
+                case 7, 8 -> hold(runtime.getVariable(id, "items")).add(random.nextInt(100));
+                case 9 -> hold(runtime.getVariables(id).get("items")).clear();
+                case 10 -> runtime.setVariable(id, "items", copies.isEmpty() ? hold(new ArrayList<>()) : copies.get(0));
                 default -> {
                     return advance(id, random);
                 }
@@ -113,6 +128,12 @@ final class GeneratedAction {
             caughtHalfDoneCall |= !steps.isEmpty();
             return "call " + kind + " refused with " + e.getClass().getSimpleName();
         }
+    }
+
+    @SuppressWarnings("unchecked")
+    private List<Integer> hold(Object list) {
+        copies.add((List<Integer>) list);
+        return (List<Integer>) list;
     }
 
     private String advance(String instance, SplittableRandom random) {
@@ -154,6 +175,7 @@ final class GeneratedAction {
             }
             default -> tasks.complete(task.getId());
         }
+        task.setAssignee("nobody"); // never saved
         return "tasks of sales: "
                 + tasks.createTaskQuery()
                         .taskId(task.getId())
@@ -175,12 +197,12 @@ final class GeneratedAction {
                 + sorted(
                         history.createHistoricActivityInstanceQuery().list(),
                         activity -> activity.getActivityId() + " " + (activity.getEndTime() != null)));
-        note("history of x "
+        note("history of variables "
                 + sorted(
-                        history.createHistoricVariableInstanceQuery()
-                                .variableName("x")
-                                .list(),
-                        x -> "" + x.getValue()));
+                        history.createHistoricVariableInstanceQuery().list().stream()
+                                .filter(variable -> variable.getVariableName().matches("x|items"))
+                                .toList(),
+                        variable -> variable.getVariableName() + " " + variable.getValue()));
         note("timers " + jobs.createTimerJobQuery().count() + ", suspended "
                 + jobs.createSuspendedJobQuery().count());
         runtime.createProcessInstanceQuery()

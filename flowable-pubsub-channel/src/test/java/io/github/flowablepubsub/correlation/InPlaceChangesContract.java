@@ -21,13 +21,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that what an action changes in a returned value or task is saved, or else fails the delivery. */
+/**
+ * Checks the deprecated {@code Delivery.to} and {@code Delivery.of}: what their action changes in a returned value or
+ * task is saved, or else fails the delivery.
+ */
+@SuppressWarnings("deprecation")
 abstract class InPlaceChangesContract extends LookupFixture {
 
     private String instance;
 
     InPlaceChangesContract(TestDatabase kind) {
         super(kind);
+    }
+
+    private void deliverByDeprecatedMethod(Runnable action) {
+        lookup = message -> Optional.of(Delivery.of(action));
     }
 
     private void startWithItems(String... activities) {
@@ -73,7 +81,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
         startWithItems(receive("paid", ""), BILL, SHIP);
         List<String> billed = new CopyOnWriteArrayList<>();
         inBilling = () -> billed.addAll(items());
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items = list(
                     switch (source) {
                         case "getVariable" -> items();
@@ -125,7 +133,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void jsonThatAQueryIncludesIsNotSaved() {
         startWithJson();
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             var order = runtime.createProcessInstanceQuery()
                     .processInstanceBusinessKey(name)
                     .includeProcessVariables()
@@ -143,7 +151,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
         startWithItems(receive("signed", ""), receive("paid", ""), SHIP);
         lookup = message -> {
             items().add(message.eventKey());
-            return byActivity(message);
+            return byActivity(message).map(found -> Delivery.to(instance, found.action()));
         };
 
         var early = send("paid", "WAITING");
@@ -158,7 +166,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     void anOutdatedListIsSavedOnlyBySetVariable(boolean sets) {
         startWithItems(receive("paid", ""), BILL, SHIP);
         inBilling = () -> items().add("billed");
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items = items();
             runtime.trigger(waiting("paid").getId());
             items.add("b");
@@ -173,8 +181,9 @@ abstract class InPlaceChangesContract extends LookupFixture {
             return;
         }
         var parked = send("paid", "PARKED");
-        assertThat(parked.error()).contains("outdated value of the variable items", "setVariable");
-        deliverBy(() -> {
+        assertThat(parked.error())
+                .contains("outdated value of the variable items", "setVariable", "Delivery.toInstance");
+        deliverByDeprecatedMethod(() -> {
             runtime.trigger(waiting("paid").getId());
             List<String> items = items();
             items.add("b");
@@ -188,7 +197,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @CsvSource({"replaced, other", "ended, []"})
     void aListMayBeChangedAfterItsVariableIsGone(String how, String expected) {
         startWithItems(receive("paid", ""));
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items =
                     list(runtime.getVariableInstance(instance, "items").getValue());
             if (how.equals("replaced")) {
@@ -208,7 +217,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     void aListMayBeRefilledForTheNextStart() {
         lab.node.deployProcess(Models.chain(name, SHIP));
         List<String> instances = new CopyOnWriteArrayList<>();
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items = new ArrayList<>();
             for (String item : List.of("a", "b")) {
                 items.clear();
@@ -229,7 +238,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @CsvSource({"true, DONE", "false, PARKED"})
     void aChangedListMustBeSetBeforeAnotherVariableGetsIt(boolean sets, String state) {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> own = new ArrayList<>();
             runtime.setVariable(instance, "items", own);
             own.add("b");
@@ -248,7 +257,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void aListIsSavedAfterAnEqualCopyWasSet() {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items = items();
             runtime.setVariables(instance, runtime.getVariables(instance));
             items.add("b");
@@ -262,7 +271,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void anOlderCopyOverwritesNoChangeInPlace() {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             Map<String, Object> older = runtime.getVariables(instance);
             items().add("b");
             runtime.setVariables(instance, older);
@@ -276,7 +285,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     void aListIsSavedAtAnyHistoryLevel(HistoryLevel level) {
         configuration.setHistoryLevel(level);
         startWithItems(SHIP);
-        deliverBy(() -> items().add("b"));
+        deliverByDeprecatedMethod(() -> items().add("b"));
 
         send("paid", "DONE");
 
@@ -286,7 +295,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void aSetterMayUndoAClaim() {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             Task task = task();
             tasks.claim(task.getId(), "sales");
             task.setAssignee(null);
@@ -301,7 +310,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void aChangeInPlaceLosesNoConcurrentUpdate() {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             List<String> items = items();
             if (items.size() == 1) {
                 CompletableFuture.runAsync(
@@ -320,7 +329,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @ValueSource(booleans = {true, false})
     void aTasksSettersAndOtherCallsAllTakeEffect(boolean saves) {
         startWithItems(SHIP);
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             Task task = task();
             task.setPriority(90);
             tasks.claim(task.getId(), "sales");
@@ -343,7 +352,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     void saveTaskCallsTheAssignmentListenerOnce(boolean afterAnotherCall) {
         startWithItems("<userTask id=\"ship\"><extensionElements><flowable:taskListener event=\"assignment\""
                 + " expression=\"${items.add(task.assignee)}\"/></extensionElements></userTask>");
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             Task task = task();
             task.setAssignee("sales");
             if (afterAnotherCall) {
@@ -361,7 +370,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @Test
     void variablesSetThroughReturnedEntitiesAreSaved() {
         lab.node.deployProcess(Models.chain(name, SHIP));
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             var started = (DelegateExecution) runtime.startProcessInstanceByKey(
                     name, Map.of("sum", 1, "note", "old", "items", new ArrayList<>()));
             instance = started.getId();
@@ -381,7 +390,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
     @ValueSource(strings = {"another type", "transient", "added meanwhile"})
     void aChangeThatCannotBeSavedFailsTheDelivery(String change) {
         lab.node.deployProcess(Models.chain(name, SHIP));
-        deliverBy(() -> {
+        deliverByDeprecatedMethod(() -> {
             var started = (DelegateExecution) runtime.startProcessInstanceByKey(name, Map.of("sum", 1));
             runtime.setVariable(started.getId(), "added", 1);
             switch (change) {
@@ -391,6 +400,7 @@ abstract class InPlaceChangesContract extends LookupFixture {
             }
         });
 
-        assertThat(send("paid", "PARKED").error()).contains("can't be saved", "setVariable");
+        assertThat(send("paid", "PARKED").error())
+                .contains("can't be saved", "setVariable", "Delivery.withoutInstance");
     }
 }

@@ -7,14 +7,19 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each call of a look-up or action sees the writes of earlier calls, and loses none of other transactions. */
-abstract class LookupCallsContract extends InPlaceChangesContract {
+abstract class LookupCallsContract extends CopiesContract {
 
     LookupCallsContract(TestDatabase kind) {
         super(kind);
@@ -124,6 +129,57 @@ abstract class LookupCallsContract extends InPlaceChangesContract {
         send("paid", "WAITING");
 
         assertThat(billings).hasValue(0);
+    }
+
+    @Test
+    void aLookupsChangeThroughAnEntityIsNotHiddenByItsNextCall() {
+        lab.node.deployProcess(Models.chain(name, SHIP));
+        String instance = start();
+        lookup = message -> {
+            ((DelegateExecution) waiting("ship")).setVariable("polled", true);
+            return Optional.ofNullable(waiting("paid")).map(this::trigger);
+        };
+
+        assertThat(send("paid", "PARKED").error()).contains("changed an instance");
+
+        assertThat(runtime.getVariables(instance)).isEmpty();
+    }
+
+    /** The rival ends its branch as a node without instance locks does: it also updates the branch's scope. */
+    @Test
+    void anInstanceEndsIfARivalEndsItsOtherBranchDuringTheAction() {
+        lab.node.deployProcess(Models.definitions(
+                name,
+                "<startEvent id=\"start\"/><parallelGateway id=\"fork\"/>" + receive("paid", "")
+                        + receive("signed", "") + BILL + Models.flow("start", "fork") + Models.flow("fork", "paid")
+                        + Models.flow("fork", "signed") + Models.flow("paid", "bill")));
+        String instance = start();
+        String signed = waiting("signed").getId();
+        AtomicBoolean first = new AtomicBoolean(true);
+        inBilling = () -> {
+            if (first.getAndSet(false)) {
+                // Loads both branches now, so that each transaction takes the other's branch for active.
+                assertThat(scope(instance).getExecutions()).hasSize(2);
+                CompletableFuture.runAsync(() -> jobs.executeCommand(context -> {
+                            runtime.trigger(signed);
+                            scope(instance).forceUpdate();
+                            return null;
+                        }))
+                        .join();
+            }
+        };
+        deliverBy(() -> runtime.trigger(waiting("paid").getId()));
+
+        send("paid", "DONE");
+
+        assertThat(runtime.createProcessInstanceQuery()
+                        .processInstanceId(instance)
+                        .count())
+                .isZero();
+    }
+
+    private static ExecutionEntity scope(String instance) {
+        return CommandContextUtil.getExecutionEntityManager().findById(instance);
     }
 
     @Test

@@ -85,12 +85,13 @@ final class LookupModel implements ReceiverLookup {
         };
     }
 
-    /** Passes the label through a list that is changed in place. The step gets it only if each call sees the earlier ones. */
+    /** Passes the label through a list. The step gets it only if each call sees the earlier ones, and no copy is saved. */
     private void trigger(Execution task, ReceivedMessage message) {
-        List<String> labels = new ArrayList<>();
+        List<String> labels = new ArrayList<>(List.of(field(message, "label")));
         runtime.removeVariableLocal(task.getId(), "labels");
         runtime.setVariableLocal(task.getId(), "labels", labels);
-        labels.add(field(message, "label"));
+        labels.set(0, "masked");
+        runtime.getVariableLocal(task.getId(), "labels", List.class).clear();
         Map<String, Object> variables = new HashMap<>(variables(message));
         variables.put(
                 "label",

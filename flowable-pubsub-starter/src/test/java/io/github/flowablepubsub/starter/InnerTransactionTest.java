@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
@@ -55,10 +56,11 @@ class InnerTransactionTest {
     /** Runs the test's code, as the look-up of the channel "action" and as the consumer of the channel "consumer". */
     static class Shop implements ReceiverLookup, EventRegistryEventConsumer {
         volatile Runnable code;
+        volatile Function<Runnable, Delivery> delivery;
 
         @Override
         public Optional<Delivery> find(ReceivedMessage message) {
-            return Optional.of(Delivery.withoutInstance(code));
+            return Optional.of(delivery.apply(code));
         }
 
         @Override
@@ -138,6 +140,7 @@ class InnerTransactionTest {
 
     @BeforeEach
     void startOrder() {
+        shop.delivery = Delivery::withoutInstance;
         order = UUID.randomUUID().toString();
         String instance = runtime.startProcessInstanceByKey("order", Map.of("auftragId", order))
                 .getId();
@@ -216,7 +219,9 @@ class InnerTransactionTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void aSavepointThatUndoesAChangeInPlaceFailsTheAttempt() {
+        shop.delivery = Delivery::of;
         runtime.setVariable(token, "payments", new AtomicInteger());
         TransactionTemplate savepoint = requiresNew();
         savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.guard;
+package io.github.flowablepubsub.inplace;
 
 import com.google.protobuf.ByteString;
 import org.flowable.variable.api.types.ValueFields;

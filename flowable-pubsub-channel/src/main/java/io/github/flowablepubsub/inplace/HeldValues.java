@@ -1,6 +1,8 @@
-package io.github.flowablepubsub.guard;
+package io.github.flowablepubsub.inplace;
 
-import io.github.flowablepubsub.guard.HeldValue.Origin;
+import io.github.flowablepubsub.guard.LookupMistakeException;
+import io.github.flowablepubsub.guard.ReadRevisions;
+import io.github.flowablepubsub.inplace.HeldValue.Origin;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +37,7 @@ final class HeldValues {
         boolean mayReturnValues = result != null || Commands.isCustom(command);
         Origin ofNewValues = Commands.isStart(command) ? Origin.START : Origin.SET;
         Set<String> seen = new HashSet<>();
-        for (TrackedValue tracked : TrackedValue.takeFrom(call)) {
+        for (TrackedValue tracked : TrackedValue.allOf(call)) {
             // Flowable reads an existing variable before it sets it, so the first tracked value is the stored one.
             boolean read = seen.add(tracked.variable().getId()) && tracked.existedBefore();
             if (tracked.isReplaced()) {
@@ -48,7 +50,7 @@ final class HeldValues {
 
     /** Takes over the values that were read since the last call, and may have been changed already. */
     void noteLazyLoads(CommandContext delivery) {
-        for (TrackedValue tracked : TrackedValue.takeFrom(delivery)) {
+        for (TrackedValue tracked : TrackedValue.allOf(delivery)) {
             if (tracked.isReplaced()) {
                 noteReplaced(tracked.variable());
             } else if (!tracked.variable().isDeleted()) {
@@ -122,12 +124,12 @@ final class HeldValues {
     }
 
     private static LookupMistakeException outdated(HeldValue copy) {
-        return new LookupMistakeException("The action changed or set an outdated value of the variable " + copy.name()
+        return InPlaceErrors.mistake("The action changed or set an outdated value of the variable " + copy.name()
                 + ", and was rolled back. Read the variable again after each change, and save it with setVariable");
     }
 
     private static LookupMistakeException refilled(HeldValue copy) {
-        return new LookupMistakeException("The action set the variable " + copy.name()
+        return InPlaceErrors.mistake("The action set the variable " + copy.name()
                 + ", changed that object, and then used it for another variable. It was rolled back, because the"
                 + " change may be meant for either. Pass a new object to each start or setVariable");
     }

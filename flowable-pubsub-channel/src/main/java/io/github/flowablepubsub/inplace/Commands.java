@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.guard;
+package io.github.flowablepubsub.inplace;
 
+import io.github.flowablepubsub.guard.Fields;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

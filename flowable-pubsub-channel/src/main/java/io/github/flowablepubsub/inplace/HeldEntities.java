@@ -1,6 +1,9 @@
-package io.github.flowablepubsub.guard;
+package io.github.flowablepubsub.inplace;
 
 import com.google.common.collect.Sets;
+import io.github.flowablepubsub.guard.Fields;
+import io.github.flowablepubsub.guard.LookupMistakeException;
+import io.github.flowablepubsub.guard.ReadRevisions;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -195,7 +198,7 @@ final class HeldEntities {
     }
 
     private static LookupMistakeException cannotSave(Entity entity) {
-        return new LookupMistakeException(
+        return InPlaceErrors.mistake(
                 "The action changed a returned " + entity.getClass().getSimpleName()
                         + " in a way that can't be saved, and was rolled back. Make the change with a service's method, such as"
                         + " setVariable or saveTask");

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.guard;
+package io.github.flowablepubsub.inplace;
 
+import io.github.flowablepubsub.guard.ReadRevisions;
 import io.github.flowablepubsub.support.Texts;
 import java.util.Objects;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
