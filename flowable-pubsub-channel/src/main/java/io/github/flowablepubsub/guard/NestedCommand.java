@@ -18,9 +18,7 @@ import org.flowable.common.engine.impl.interceptor.CommandContextCloseListener;
 import org.flowable.common.engine.impl.interceptor.CommandContextInterceptor;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
 import org.flowable.common.engine.impl.interceptor.CommandInterceptor;
-import org.flowable.common.engine.impl.interceptor.Session;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
-import org.flowable.variable.service.impl.types.EntityManagerSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +130,7 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         if (nested != null) {
             nested.getSessions().put(DbSqlSession.class, session);
             nested.getSessions().put(EntityCache.class, entities);
-            nested.getSessions().computeIfAbsent(EntityManagerSession.class, outer.getSessions()::get);
+            JpaSessions.share(outer, nested);
         }
     }
 
@@ -147,6 +145,11 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
         } catch (RuntimeException | Error e) {
             throw new Unlogged(e);
         }
+    }
+
+    @Override
+    public void closing(CommandContext context) {
+        JpaSessions.handOver(context, outer); // the application may be halfway through changing an entity
     }
 
     @Override
@@ -173,10 +176,7 @@ public final class NestedCommand<T> implements Command<T>, CloseListener {
     private void handOver(CommandContext context) {
         context.getSessions().remove(DbSqlSession.class);
         context.getSessions().remove(EntityCache.class);
-        Session jpa = context.getSessions().remove(EntityManagerSession.class);
-        if (jpa != null) { // closing it before the commit would lose the changes of JPA variables
-            outer.getSessions().put(EntityManagerSession.class, jpa);
-        }
+        JpaSessions.handOver(context, outer);
         List<CommandContextCloseListener> listeners = context.getCloseListeners();
         for (int i = listeners.indexOf(this) + 1; i < listeners.size(); i++) {
             // Replace the listener instead of removing it, because Flowable is iterating over this list.

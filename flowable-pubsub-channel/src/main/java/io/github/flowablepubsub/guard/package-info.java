@@ -15,6 +15,7 @@
  *   <li>{@code InnerTransactions} keeps Flowable's listeners out of the application's own transactions.
  *   <li>{@code ReadRevisions} extends optimistic locking over all calls.
  *   <li>{@code EndedBranches} extends it to the scope of an ended branch.
+ *   <li>{@code JpaSessions} decides which session for JPA variables the calls share.
  *   <li>{@code ValueWatchers} keeps Flowable from saving a returned value after its call has ended.
  *   <li>{@code InPlaceSaver} lets the package {@code inplace} save such values for the deprecated deliveries.
  *   <li>{@code PendingContinuations} makes a message early while its token's job is pending.
