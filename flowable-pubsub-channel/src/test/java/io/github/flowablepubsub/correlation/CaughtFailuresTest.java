@@ -20,6 +20,7 @@ import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.cmd.StartProcessInstanceCmd;
 import org.flowable.eventregistry.api.EventConsumerInfo;
@@ -119,6 +120,30 @@ class CaughtFailuresTest {
         lab.inbox.messageInState(id, "WAITING");
         assertThat(instances()).isEqualTo(1);
         assertThat(lab.tasksOf("invoice")).isEqualTo(1);
+    }
+
+    /** The consumer's first call loads the variable, so the refused call only updates an entity that is in the cache. */
+    @Test
+    void aRefusedTriggerCommitsNoVariableThatTheConsumerHasRead() {
+        start(
+                "{" + PARK_AT_ONCE
+                        + ", \"buffer\": {\"timeToLive\": \"PT0S\"}, \"parking\": {\"onNoMatch\": \"discard\"}}",
+                settings -> settings);
+        billingIsDown = false;
+        String invoice = lab.startProcess("invoice", Map.of("sum", 1));
+        RuntimeService runtime = lab.node.engine.getRuntimeService();
+        registry().setNonMatchingEventConsumer((event, info) -> {
+            int sum = runtime.getVariable(invoice, "sum", Integer.class);
+            LookupFixture.ignoringFailure(() -> runtime.trigger(invoice, Map.of("sum", sum + 1)));
+        });
+
+        lab.publish("orders", Models.completion("A", 1));
+
+        eventually(
+                "the attempt",
+                () -> !lab.inbox.rows("STATE_ in ('PARKED', 'DISCARDED')").isEmpty());
+        assertThat(runtime.getVariable(invoice, "sum")).isEqualTo(1);
+        assertThat(lab.inbox.rows().get(0).error()).contains("half-done call");
     }
 
     @Test
