@@ -172,7 +172,7 @@ class ReadmeTest {
         }
     }
 
-    /** An ellipsis in a snippet matches any code. */
+    /** An ellipsis in a snippet matches any code, and a snippet may leave out imports. */
     @Test
     void eachJavaSnippetInTheDocsAppearsInTestedCode_andEachPluginDependencyNamesAnExistingModule() throws IOException {
         StringBuilder tests = new StringBuilder();
@@ -193,7 +193,7 @@ class ReadmeTest {
                                 Pattern.DOTALL)
                         .matcher(Files.readString(page));
                 while (java.find()) {
-                    String[] parts = squeezed(java.group(1)).split(" ?// ?… ?");
+                    String[] parts = squeezed(java.group(1)).split(" ?// ?… ?|(?<=;) (?=import )");
                     assertThat(parts).as("%s shows %s", page, java.group(1)).allMatch(part -> tests.indexOf(part) >= 0);
                 }
                 Matcher module = Pattern.compile(

@@ -72,8 +72,8 @@ class ListenerApp {
             String orderId = (String) message.fields().get("orderId");
             OrderMessage order = OrderMessage.parse(message.body());
             if (order.type().equals("placed")) {
-                return Optional.of(
-                        Delivery.withoutInstance(() -> startUnlessKnown(runtime, history, orderId, order.express())));
+                Runnable start = () -> startUnlessKnown(runtime, history, orderId, order.express());
+                return Optional.of(Delivery.withoutInstance(start));
             }
             Execution waiting = runtime.createExecutionQuery()
                     .processInstanceBusinessKey(orderId, true)
