@@ -35,9 +35,14 @@ final class OrderListener implements ReceiverLookup {
 
     /** Adds a node with default settings, whose channel has this listener as its look-up. */
     Node addNodeTo(Scenario scenario, int connections) {
+        return addNode(scenario, connections, this);
+    }
+
+    /** Adds a node with the order process and default settings, whose channel has the given look-up. */
+    static Node addNode(Scenario scenario, int connections, ReceiverLookup lookup) {
         String channel = Models.channel(
                 Models.CHANNEL, Models.CHANNEL + "-sub", ", \"receiverDelegateExpression\": \"${listener}\"");
-        return scenario.addNode(connections, settings -> settings, Map.of("listener", this), node -> {
+        return scenario.addNode(connections, settings -> settings, Map.of("listener", lookup), node -> {
             deployProcess(node);
             node.events()
                     .createDeployment()
