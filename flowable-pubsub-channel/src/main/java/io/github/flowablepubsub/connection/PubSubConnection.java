@@ -281,7 +281,7 @@ public record PubSubConnection(
     /** Checks an address only when it is used, so that an application without channels starts with any value. */
     private static void requireHostAndPort(String address, String setting, String example) {
         if (!HOST_AND_PORT.matcher(address).matches()) {
-            throw new IllegalStateException(setting + " is \"" + Texts.printable(address)
+            throw new IllegalArgumentException(setting + " is \"" + Texts.printable(address)
                     + "\", allowed: HOST:PORT without a scheme or path, such as " + example);
         }
     }

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import com.google.api.gax.core.NoCredentialsProvider;
@@ -30,10 +30,10 @@ class EmulatorHostTest {
     @ParameterizedTest
     @ValueSource(strings = {"https://127.0.0.1:24001", "127.0.0.1", "127.0.0.1:24001/", "127.0.0.1:24001 "})
     void aMalformedAddressIsRefusedWithItsSetting(String address) {
-        assertThatIllegalStateException()
+        assertThatIllegalArgumentException()
                 .isThrownBy(PubSubConnection.toEmulator("sample", address)::publisher)
                 .withMessageContainingAll("flowable.pubsub.emulator-host", "PUBSUB_EMULATOR_HOST", "HOST:PORT");
-        assertThatIllegalStateException()
+        assertThatIllegalArgumentException()
                 .isThrownBy(new PubSubConnection("sample", null, address, NoCredentialsProvider.create())::publisher)
                 .withMessageContainingAll("flowable.pubsub.endpoint", "HOST:PORT");
     }
