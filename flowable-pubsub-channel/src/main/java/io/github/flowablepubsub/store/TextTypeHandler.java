@@ -2,6 +2,7 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.Reason;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import org.apache.ibatis.type.JdbcType;
@@ -14,6 +15,11 @@ import org.apache.ibatis.type.StringTypeHandler;
 @Internal
 public class TextTypeHandler extends StringTypeHandler {
 
+    /** The length of the columns for an operator's reason and for the details of an action. */
+    private static final int TEXT_LENGTH = 1000;
+
+    private static final int USER_LENGTH = 255;
+
     @Override
     public void setNonNullParameter(PreparedStatement statement, int index, String text, JdbcType type)
             throws SQLException {
@@ -21,7 +27,16 @@ public class TextTypeHandler extends StringTypeHandler {
     }
 
     String storable(String text, DatabaseEncoding encoding) {
-        return encoding.storable(text);
+        return encoding.storable(text, TEXT_LENGTH);
+    }
+
+    /** Binds the name of a user. */
+    public static final class ForUser extends TextTypeHandler {
+
+        @Override
+        String storable(String user, DatabaseEncoding encoding) {
+            return encoding.storable(user, USER_LENGTH);
+        }
     }
 
     /** Binds a message's error, and keeps the boundary before the part that may quote the body. */
@@ -29,7 +44,10 @@ public class TextTypeHandler extends StringTypeHandler {
 
         @Override
         String storable(String error, DatabaseEncoding encoding) {
-            return encoding.storable(encoding.isUnicode() ? error : ErrorText.withAsciiSeparator(error));
+            String stored = encoding.storable(error, DatabaseEncoding.ERROR_LENGTH);
+            return stored.contains(Reason.MESSAGES)
+                    ? stored
+                    : encoding.storable(ErrorText.withAsciiSeparator(error), DatabaseEncoding.ERROR_LENGTH);
         }
     }
 }

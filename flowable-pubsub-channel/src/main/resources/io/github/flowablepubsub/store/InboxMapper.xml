@@ -349,8 +349,8 @@
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
             ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
-            FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler}
-                else coalesce(#{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler}, FINISHED_BY_) end
+            FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForUser}
+                else coalesce(#{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForUser}, FINISHED_BY_) end
         where <include refid="asSeen"/>
     </update>
 

@@ -18,6 +18,7 @@ import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that failures are recorded on a PostgreSQL database whose encoding lacks most of Unicode. */
 @Tag("extended")
@@ -56,6 +57,36 @@ class LegacyEncodingTest {
                     .asString()
                     .contains("UTF8");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WIN1251", "SQL_ASCII"})
+    void theAuditTrailKeepsWhatTheDatabaseCanStore(String encoding) {
+        try (Lab lab = Lab.start(database(encoding), Map.of())) {
+            lab.channel("orders", "{}");
+
+            discardACutOffBody(lab, "Ольга", "обрезано");
+
+            assertThat(lab.database.strings("select ACTOR_ || ': ' || WHY_ from FLW_PUBSUB_AUDIT"))
+                    .containsExactly("Ольга: обрезано");
+            assertThat(lab.database.strings("select FINISHED_BY_ from FLW_PUBSUB_INBOX"))
+                    .containsExactly("Ольга");
+
+            // SQL_ASCII counts a column's length in bytes, so these texts are too long for it.
+            Row discarded = discardACutOffBody(lab, "Я".repeat(255), "€".repeat(1000));
+
+            assertThat(Reason.withoutPayload(discarded.reason(), discarded.error()))
+                    .startsWith("Discarded: ")
+                    .doesNotContain("secret");
+        }
+    }
+
+    private static Row discardACutOffBody(Lab lab, String actor, String why) {
+        Row parked = lab.inbox.messageInState(lab.publish("orders", "{\"auftragId\": secret"), "PARKED");
+        var inbox = lab.node.pubsub.inbox();
+        assertThat(inbox.discard(inbox.get(parked.id()).orElseThrow().seen(), actor, why))
+                .isInstanceOf(RepairResult.Done.class);
+        return lab.inbox.messageInState(parked.messageId(), "DISCARDED");
     }
 
     private void aFailingStepIsParked_andBookedOnceAfterARetry(Lab lab, String storedMessage) {
