@@ -147,7 +147,18 @@
       <artifactId>json-schema-validator</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For JPA variables. -->
+    <!-- For JPA variables, also under Spring's transactions. -->
+    <dependency>
+      <groupId>org.flowable</groupId>
+      <artifactId>flowable-spring</artifactId>
+      <version>${flowable.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
@@ -331,11 +342,6 @@
         <mdep.analyze.skip>true</mdep.analyze.skip>
       </properties>
       <dependencies>
-        <dependency>
-          <groupId>com.zaxxer</groupId>
-          <artifactId>HikariCP</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>io.namastack</groupId>
           <artifactId>namastack-outbox-starter-jdbc</artifactId>

@@ -306,7 +306,7 @@
                     <exclude>**/architecture/*</exclude>
                     <exclude>**/reading/*</exclude>
                     <exclude>**/GeneratedFilesTest.java</exclude>
-                    <exclude>**/JpaVariablesTest.java</exclude>
+                    <exclude>**/*JpaVariablesTest.java</exclude>
                     <exclude>**/*PropertyTest.java</exclude>
                   </excludes>
                 </configuration>
