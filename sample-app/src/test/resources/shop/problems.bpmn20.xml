@@ -20,6 +20,9 @@
       <flowable:eventType>signed</flowable:eventType>
       <flowable:eventCorrelationParameter name="id" value="${id}"/>
     </extensionElements></receiveTask>
+    <boundaryEvent id="remind" name="Remind" attachedToRef="sign" cancelActivity="false">
+      <timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>
+    </boundaryEvent>
     <sequenceFlow id="signatureStart-sign" sourceRef="signatureStart" targetRef="sign"/>
   </process>
 

@@ -219,6 +219,18 @@ class EveryProblemTest extends ConsoleFixture {
     }
 
     @Test
+    void aLateBoundaryTimerIsMarkedAsOverdue_althoughItHasNoToken() throws IOException {
+        database.update(
+                "update ACT_RU_TIMER_JOB set CREATE_TIME_ = dateadd(day, -2, CREATE_TIME_),"
+                        + " DUEDATE_ = dateadd(day, -2, DUEDATE_) where PROCESS_INSTANCE_ID_ = ?",
+                begin("signature", "TIMER"));
+
+        search("TIMER");
+
+        assertThat(texts("[aria-label=Tokens] tbody tr")).anyMatch(row -> row.matches("(?i)remind 1 overdue"));
+    }
+
+    @Test
     void aConflictsPageNamesAFailedJobOrASuspensionOfTheOtherReceiver() throws IOException {
         String instance = begin("payment", "FAILED");
         publish("paid", "FAILED", MessageState.DONE);
