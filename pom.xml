@@ -306,6 +306,7 @@
                 <ignoredUsedUndeclaredDependencies>
                   <dependency>org.flowable:*</dependency>
                   <dependency>org.mybatis:*</dependency>
+                  <dependency>joda-time:joda-time</dependency>
                   <dependency>com.fasterxml.jackson.core:*</dependency>
                   <dependency>com.google.*:*</dependency>
                   <dependency>io.grpc:*</dependency>
