@@ -252,7 +252,7 @@ interface DedupContract {
         ChannelId channel = bench().newChannel();
         store(channel, message(channel, "1", "4712", "typo"));
         long row = rows(channel).get(0).id();
-        bench().call(session -> bench().store
+        bench().call(session -> new MessageUpdates(any -> List.of())
                 .edit(
                         session,
                         Objects.requireNonNull(session.operators().message(row)),
