@@ -47,7 +47,7 @@ public final class ForgottenLocks extends AbstractCommandInterceptor {
     private static final Invoker JOB = new Reflector(LockExclusiveJobCmd.class).getGetInvoker("job");
 
     /** The lock of this thread's latest exclusive job. Empty if Flowable locked nothing for that job. */
-    private static final ThreadLocal<TakenLock> TAKEN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable TakenLock> TAKEN = new ThreadLocal<>();
 
     private final ProcessEngineConfigurationImpl engine;
     private final InboxTransactions transactions;

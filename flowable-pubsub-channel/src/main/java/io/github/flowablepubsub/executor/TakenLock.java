@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.executor;
 
+import io.github.flowablepubsub.version.FlowableVersion;
 import java.time.Instant;
 import java.util.Date;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lock that Flowable has taken on a process instance for an exclusive job. The instance's row does not name the job,
@@ -14,8 +16,10 @@ record TakenLock(String jobId, String instanceId, String owner, Instant earliest
     /**
      * Returns the lock that Flowable has taken for the job between two readings of the engine's clock. Flowable copies
      * the job's own lock. A job that was acquired in bulk does not know its lock, and Flowable then reads the clock.
+     *
+     * @return null if this version of Flowable locks nothing for such a job
      */
-    static TakenLock of(JobEntity job, AsyncExecutor executor, Instant before, Instant after) {
+    static @Nullable TakenLock of(JobEntity job, AsyncExecutor executor, Instant before, Instant after) {
         Date expiry = job.getLockExpirationTime();
         if (job.getLockOwner() != null && expiry != null) {
             return new TakenLock(
@@ -24,6 +28,9 @@ record TakenLock(String jobId, String instanceId, String owner, Instant earliest
                     job.getLockOwner(),
                     expiry.toInstant(),
                     expiry.toInstant());
+        }
+        if (!FlowableVersion.locksInstanceForJobWithoutLock()) {
+            return null;
         }
         int lockTime = executor.getAsyncJobLockTimeInMillis();
         return new TakenLock(

@@ -59,6 +59,14 @@ public final class FlowableVersion {
         return isAtLeast(8, 0, 0);
     }
 
+    /**
+     * Returns whether Flowable locks the instance for an exclusive job that does not know its own lock. Flowable 6.8.0 and
+     * 7.0.0 copy the job's empty lock, and so lock nothing.
+     */
+    public static boolean locksInstanceForJobWithoutLock() {
+        return isAtLeast(7, 0, 1) || (isAtLeast(6, 8, 1) && !isAtLeast(7, 0, 0));
+    }
+
     static boolean hasAdditionalSchemaManagers() {
         return isAtLeast(7, 1, 0);
     }

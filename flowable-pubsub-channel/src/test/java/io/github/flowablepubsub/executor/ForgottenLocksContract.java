@@ -1,17 +1,21 @@
 package io.github.flowablepubsub.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.executor.TimedOrders.Gate;
 import io.github.flowablepubsub.executor.TimedOrders.Point;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import io.github.flowablepubsub.version.FlowableVersion;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.flowable.common.engine.impl.runtime.Clock;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -73,7 +77,7 @@ abstract class ForgottenLocksContract {
         "RECORDING_FAILURE, IN_BULK"
     })
     void anOrderWhoseMessageMeetsItsTimerIsBookedOnce(Point point, Acquired acquired) {
-        Gate timer = fireTimerUntil(point, job -> acquire(job, acquired));
+        Gate timer = fireTimerUntil(point, lockingAs(acquired));
         pay();
         assertThat(orders.lockOf(instance)).as("the timer's lock").isNotEmpty();
         assertThat(orders.booked).isEmpty();
@@ -104,6 +108,28 @@ abstract class ForgottenLocksContract {
         assertBookedOnce();
     }
 
+    @Test
+    void aTimerWithAnEmptyLockLeavesTheLockOfTheRunningBooking() {
+        assumeFalse(
+                FlowableVersion.locksInstanceForJobWithoutLock(), "Only Flowable 6.8.0 and 7.0.0 copy an empty lock");
+        Clock clock = lab.node.engine.getProcessEngineConfiguration().getClock();
+        // The booking's lock then equals the one that a later Flowable would take for the timer.
+        clock.setCurrentTime(Date.from(Instant.now()));
+        try {
+            Gate timer = fireTimerUntil(Point.BEFORE_RUNNING, ForgottenLocksContract::removeLock);
+            Gate booking = orders.stopAt(Point.BOOKING);
+            pay();
+            booking.awaitThread();
+
+            assertLockSurvives(timer);
+
+            booking.open();
+            assertBookedOnce();
+        } finally {
+            clock.reset();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"BEFORE_RUNNING", "RECORDING_FAILURE"})
     void aLockThatHasExpiredAndWasTakenByTheBookingSurvives(Point point) {
@@ -132,7 +158,7 @@ abstract class ForgottenLocksContract {
                     RECORDING_FAILURE | ALONE   | LOCK_TIME_ = LOCK_TIME_ + interval '1' second
                     """)
     void theLockOfAnotherNodeOrJobSurvives(Point point, Acquired acquired, String otherLock) {
-        Gate timer = fireTimerUntil(point, job -> acquire(job, acquired));
+        Gate timer = fireTimerUntil(point, lockingAs(acquired));
         pay();
         setOnInstance(otherLock);
 
@@ -153,11 +179,18 @@ abstract class ForgottenLocksContract {
         return timer;
     }
 
-    private static void acquire(JobEntity job, Acquired acquired) {
-        if (acquired == Acquired.IN_BULK) {
-            job.setLockOwner(null);
-            job.setLockExpirationTime(null);
+    private static Consumer<JobEntity> lockingAs(Acquired acquired) {
+        if (acquired == Acquired.ALONE) {
+            return job -> {};
         }
+        assumeTrue(
+                FlowableVersion.locksInstanceForJobWithoutLock(), "This Flowable takes no lock that it could forget");
+        return ForgottenLocksContract::removeLock;
+    }
+
+    private static void removeLock(JobEntity job) {
+        job.setLockOwner(null);
+        job.setLockExpirationTime(null);
     }
 
     private void pay() {
