@@ -92,7 +92,7 @@ abstract class ForgottenLocksContract {
         Gate timer = orders.stopAt(Point.BEFORE_LOCKING);
         JobEntity job = orders.fireTimer(instance);
         timer.awaitThread();
-        Gate booking = orders.stopAt(Point.BOOKING);
+        Gate booking = stopBookingOnceLocked();
         pay();
         booking.awaitThread();
         // Two jobs that a node acquires in one millisecond have equal locks.
@@ -117,7 +117,7 @@ abstract class ForgottenLocksContract {
         clock.setCurrentTime(Date.from(Instant.now()));
         try {
             Gate timer = fireTimerUntil(Point.BEFORE_RUNNING, ForgottenLocksContract::removeLock);
-            Gate booking = orders.stopAt(Point.BOOKING);
+            Gate booking = stopBookingOnceLocked();
             pay();
             booking.awaitThread();
 
@@ -135,7 +135,7 @@ abstract class ForgottenLocksContract {
     void aLockThatHasExpiredAndWasTakenByTheBookingSurvives(Point point) {
         Gate timer = fireTimerUntil(
                 point, job -> job.setLockExpirationTime(Date.from(Instant.now().minusSeconds(1))));
-        Gate booking = orders.stopAt(Point.BOOKING);
+        Gate booking = stopBookingOnceLocked();
         pay();
         booking.awaitThread();
 
@@ -191,6 +191,11 @@ abstract class ForgottenLocksContract {
     private static void removeLock(JobEntity job) {
         job.setLockOwner(null);
         job.setLockExpirationTime(null);
+    }
+
+    /** Once the booking runs, its transaction locks the instance's row, which would hide an attempt to clear the lock. */
+    private Gate stopBookingOnceLocked() {
+        return orders.stopAt(Point.BEFORE_RUNNING);
     }
 
     private void pay() {

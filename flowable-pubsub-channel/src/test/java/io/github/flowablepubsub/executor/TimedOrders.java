@@ -43,8 +43,7 @@ final class TimedOrders {
         /** The instance is locked. A delivery now removes the job before it runs. */
         BEFORE_RUNNING,
         /** The job has failed, and its retry is about to be written. A delivery now makes that write fail. */
-        RECORDING_FAILURE,
-        BOOKING
+        RECORDING_FAILURE
     }
 
     /** Stops the first thread that reaches its point. */
@@ -81,10 +80,7 @@ final class TimedOrders {
     }
 
     Map<Object, Object> beans() {
-        JavaDelegate book = execution -> {
-            reach(Point.BOOKING);
-            booked.add(execution.getProcessInstanceId());
-        };
+        JavaDelegate book = execution -> booked.add(execution.getProcessInstanceId());
         JavaDelegate remind = execution -> {
             throw new IllegalStateException("The timer's step fails");
         };
