@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.flowable.common.engine.impl.HasVariableTypes;
 import org.flowable.common.engine.impl.util.ReflectUtil;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
@@ -106,6 +107,11 @@ interface VariablesContract {
         values.put("r", new UUID(1, 2));
         values.put("s", null);
         String instance = startWith(values);
+        // Before 7.2, Flowable serializes big numbers.
+        boolean bigNumbers = ((HasVariableTypes) lab().node.engine.getProcessEngineConfiguration())
+                        .getVariableTypes()
+                        .getVariableType("bigdecimal")
+                != null;
         List<String> expected = List.of(
                 "a string <b>Größe</b>",
                 "b string ",
@@ -114,8 +120,8 @@ interface VariablesContract {
                 "e long 9223372036854775807",
                 "f double 10000000",
                 "g double 0.1",
-                "h bigdecimal 19.90",
-                "i biginteger 100000000000000000000",
+                bigNumbers ? "h bigdecimal 19.90" : "h serializable null",
+                bigNumbers ? "i biginteger 100000000000000000000" : "i serializable null",
                 "j boolean true",
                 "k boolean false",
                 "l date 2026-01-31T12:00:00.123Z",
@@ -128,7 +134,10 @@ interface VariablesContract {
                 "s null null");
 
         assertThat(lines(instance)).isEqualTo(expected);
-        assertThat(listed(instance).variables()).allMatch(variable -> variable.value() != null && !variable.local());
+        assertThat(listed(instance).variables())
+                .noneMatch(InstanceVariables.Variable::local)
+                .allMatch(
+                        variable -> variable.value() != null || variable.type().equals("serializable"));
         end(instance);
         assertThat(lines(instance)).isEqualTo(expected);
     }
