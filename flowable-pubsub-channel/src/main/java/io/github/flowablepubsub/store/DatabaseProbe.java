@@ -49,13 +49,17 @@ public final class DatabaseProbe {
 
     /**
      * Returns true if a failure concerns the whole node, and false if it concerns only the message being processed. The
-     * failure of the plugin's own statement concerns the node, unless the message's data may have caused it. Any other
-     * failure concerns the node only if a test write (the probe) fails too. Call it outside a transaction.
+     * failure of the plugin's own statement concerns the node, unless the message's data may have caused it. A
+     * sequence that is behind its table always concerns the node. Any other failure concerns the node only if a test
+     * write (the probe) fails too. Call it outside a transaction.
      *
      * @param inApplication whether the failure came from the application's code, or from flushing its changes
      * @param bytes the size of the messages that the transaction was to insert
      */
     public boolean isOutage(Throwable failure, boolean inApplication, long bytes) {
+        if (SequenceClash.in(failure).isPresent()) {
+            return true; // the probe would succeed, because it uses no sequence
+        }
         boolean mayBeMessageSpecific = inApplication
                 || !DatabaseFailures.isDatabasesFault(failure)
                 || DatabaseFailures.isSessionTimeout(failure) // a slow bean may cause the timeout

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a PostgreSQL database whose rows were copied without their sequences, as logical replication does. */
 @Tag("extended")
@@ -35,13 +35,17 @@ class MovedDatabaseTest {
             new HealthProperties("DOWN", -1, "UP", Duration.ZERO, "UP", Duration.ZERO, "UP");
 
     private final Lab lab = Lab.start(
-            TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setDatabasePatience(Duration.ofMillis(300)));
+            TestDatabase.POSTGRES.create(),
+            Map.of(),
+            settings -> settings.setDatabasePatience(Duration.ofMillis(300)),
+            engine -> engine.setEnableHistoricTaskLogging(true));
 
     @BeforeAll
     void copyRows() {
         ManyRows rows = new ManyRows(lab.database);
         rows.messages("earlier", COPIED_ROWS, "STATE_ = 'DONE'", "FINISHED_AT_ = current_timestamp");
         rows.insert("FLW_PUBSUB_AUDIT", COPIED_ROWS, "ACTION_ = 'RETRY'", "CHANNEL_KEY_ = 'earlier'");
+        rows.insert("ACT_HI_TSK_LOG", COPIED_ROWS, "TASK_ID_ = 'earlier'", "TIME_STAMP_ = current_timestamp");
         lab.node.deployProcess(Models.chain("order", Models.catchEvent("wait"), Models.userTask("billed")));
         lab.server.createTopic("dead");
     }
@@ -52,40 +56,61 @@ class MovedDatabaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"afterStore", "afterCorrelation"})
-    void paymentsWaitWithoutANack_andAreBookedOnceAfterTheStatementInTheLog(String ack) {
+    @CsvSource({
+        "stored, afterStore, flw_pubsub_inbox_id__seq",
+        "direct, afterCorrelation, flw_pubsub_inbox_id__seq",
+        "logged, afterCorrelation, act_hi_tsk_log_id__seq"
+    })
+    void paymentsWaitWithoutANack_andAreBookedOnceAfterTheStatementInTheLog(
+            String channel, String ack, String sequence) {
         lab.channel(
-                ack,
+                channel,
                 "{\"ack\": \"" + ack + "\"}",
                 Lab.FIXED,
                 SubscriptionOptions.DEFAULT.withDeadLetterTopic("dead", 5));
-        List<String> orders = IntStream.range(0, 5).mapToObj(i -> ack + i).toList();
+        List<String> orders = IntStream.range(0, 5).mapToObj(i -> channel + i).toList();
         List<String> instances =
                 orders.stream().map(order -> lab.startOrder("order", order)).toList();
         Lab.eventually("health to be up", () -> health().status().equals("UP"));
-        lab.database.update("alter sequence flw_pubsub_inbox_id__seq restart");
+        lab.database.update("alter sequence " + sequence + " restart");
 
         try (LogLines log = new LogLines()) {
-            orders.forEach(order -> lab.publish(ack, Models.completion(order, 1)));
-            Lab.eventually("an outcome", () -> health().status().equals("DOWN") || nacks(ack) > 0);
+            orders.forEach(order -> lab.publish(channel, Models.completion(order, 1)));
+            Lab.eventually("an outcome", () -> health().status().equals("DOWN") || nacks(channel) > 0);
 
-            assertThat(nacks(ack)).isZero();
-            assertThat(health().details().toString()).contains("flw_pubsub_inbox_id__seq");
+            assertThat(nacks(channel)).isZero();
+            assertThat(health().details().toString()).contains(sequence);
             String warning = log.all().stream()
-                    .filter(line -> line.startsWith("WARN") && line.contains("flw_pubsub_inbox_id__seq"))
+                    .filter(line -> line.startsWith("WARN") && line.contains(sequence))
                     .findFirst()
                     .orElseThrow();
             lab.database.strings(warning.substring(warning.indexOf("select setval")));
         }
 
-        lab.server.awaitEmpty(ack + "-sub", Duration.ofMinutes(1));
+        lab.server.awaitEmpty(channel + "-sub", Duration.ofMinutes(1));
         Lab.eventually("the bookings", () -> instances.stream().allMatch(instance -> lab.tasks(instance) == 1));
         Lab.eventually("health to be up", () -> health().status().equals("UP"));
-        assertThat(lab.inbox.rows("CHANNEL_KEY_ = '" + ack + "'"))
+        assertThat(lab.inbox.rows("CHANNEL_KEY_ = '" + channel + "'"))
                 .extracting(Row::state)
                 .containsExactly("DONE", "DONE", "DONE", "DONE", "DONE");
-        assertThat(nacks(ack)).isZero();
+        assertThat(nacks(channel)).isZero();
         assertThat(lab.server.published("dead")).isEmpty();
+    }
+
+    @Test
+    void aStoredPaymentIsNotParkedForFlowablesSequence_andIsBookedOnceAfterTheManualsStatements() throws IOException {
+        lab.channel("impatient", "{\"retry\": {\"giveUpAfter\": \"PT0S\"}}");
+        String instance = lab.startOrder("order", "impatient");
+        lab.database.update("alter sequence act_hi_tsk_log_id__seq restart");
+
+        String message = lab.publish("impatient", Models.completion("impatient", 1));
+        String failed = "MESSAGE_ID_ = '" + message + "' and LAST_ERROR_ like '%act_hi_tsk_log_id__seq%'";
+        Lab.eventually("a failed attempt", () -> !lab.inbox.rows(failed).isEmpty());
+        assertThat(lab.inbox.rows(failed)).extracting(Row::state).containsExactly("OPEN");
+
+        ManualPage.snippet("databases.md", "sequences").lines().forEach(lab.database::strings);
+        lab.inbox.messageInState(message, "DONE");
+        assertThat(lab.tasks(instance)).isOne();
     }
 
     @Test

@@ -77,6 +77,7 @@ public final class SpringBootHost implements Host {
             engine.setCustomMybatisMappers(wanted.getCustomMybatisMappers());
             engine.setCustomPreCommandInterceptors(wanted.getCustomPreCommandInterceptors());
             engine.setParallelMultiInstanceAsyncLeave(wanted.isParallelMultiInstanceAsyncLeave());
+            engine.setEnableHistoricTaskLogging(wanted.isEnableHistoricTaskLogging());
         }
     }
 
