@@ -67,7 +67,8 @@ public final class Models {
     }
 
     public static String completion(String auftragId, int positions) {
-        return "{\"auftragId\": \"%s\", \"completedItems\": %d}".formatted(auftragId, positions);
+        // Not %d, which writes the digits of the default locale.
+        return "{\"auftragId\": \"%s\", \"completedItems\": %s}".formatted(auftragId, positions);
     }
 
     /** Returns a channel file. {@code more} holds further properties, each preceded by a comma. */
