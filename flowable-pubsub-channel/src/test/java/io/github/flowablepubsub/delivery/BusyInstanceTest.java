@@ -155,6 +155,7 @@ class BusyInstanceTest {
 
     @AfterEach
     void finishAll() {
+        fragile.heal();
         hanging.values().forEach(CountDownLatch::countDown);
         Lab.eventually("the rest", () -> lab.database.rows("OPEN") == 0);
     }
@@ -213,6 +214,13 @@ class BusyInstanceTest {
         return parcels;
     }
 
+    /** Counts nacks on the node, because Google's client can drop the last nacks of a subscriber that stops. */
+    private void awaitSubscriberGivingUp(String channel) {
+        Lab.eventually("the subscriber to give up", () -> lab.node.pubsub.consumers().stream()
+                .anyMatch(consumer -> consumer.channel().key().equals(channel) && consumer.nacked() > 0));
+        Lab.eventually("no stream", () -> lab.server.stats(channel + "-sub").openStreams() == 0);
+    }
+
     private void awaitDone(String message) {
         assertThat(lab.inbox.messageInState(message, "DONE").attempts()).isEqualTo(1);
     }
@@ -251,9 +259,7 @@ class BusyInstanceTest {
 
         fragile.refuse(sql -> sql.contains("flw_pubsub_"), new SQLException("gone", "08006"));
         String duringOutage = publish("narrow", "r-other", "during the outage");
-        Lab.eventually(
-                "the subscriber to give up",
-                () -> lab.server.stats("narrow-sub").nacks() > 0);
+        awaitSubscriberGivingUp("narrow");
         lab.server.expireLeases("narrow-sub");
         fragile.heal();
 
