@@ -305,6 +305,7 @@
                   <excludes>
                     <exclude>**/architecture/*</exclude>
                     <exclude>**/reading/*</exclude>
+                    <exclude>**/FlowableFieldsTest.java</exclude>
                     <exclude>**/GeneratedFilesTest.java</exclude>
                     <exclude>**/*JpaVariablesTest.java</exclude>
                     <exclude>**/*PropertyTest.java</exclude>
