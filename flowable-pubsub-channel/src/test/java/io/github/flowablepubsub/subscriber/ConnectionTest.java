@@ -56,6 +56,14 @@ class ConnectionTest {
                 .toList();
     }
 
+    /** Waits for the log line too, because a consumer changes its status before it logs the change. */
+    private static void awaitReport(Node node, boolean up, LogLines lines, int count) {
+        String channel = status(node).channel().key();
+        Awaitility.await(channel + " is reported as " + (up ? "up" : "down"))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> status(node).isUp() == up && told(lines, channel).size() >= count);
+    }
+
     @Test
     void aMissingOrLostConnectionIsReportedWithin30Seconds_andRecoveryIsLoggedOnce() {
         PubSubServer lost = server(0);
@@ -71,8 +79,7 @@ class ConnectionTest {
             within(Duration.ofSeconds(15), first, ConsumerStatus.State.RUNNING);
             lost.close();
             for (Node node : List.of(first, second)) {
-                Awaitility.await("down").atMost(Duration.ofSeconds(30)).until(() -> !status(node)
-                        .isUp());
+                awaitReport(node, false, lines, 1);
                 assertThat(status(node).state()).isEqualTo(ConsumerStatus.State.CONNECTING);
             }
             assertThat(status(first).error()).contains(":" + lostPort, "UNAVAILABLE", "Connection refused");
@@ -84,8 +91,10 @@ class ConnectionTest {
 
             try (PubSubServer back = server(lostPort);
                     PubSubServer there = server(closedPort)) {
-                within(Duration.ofSeconds(30), first, ConsumerStatus.State.RUNNING);
-                within(Duration.ofSeconds(30), second, ConsumerStatus.State.RUNNING);
+                for (Node node : List.of(first, second)) {
+                    awaitReport(node, true, lines, 2);
+                    assertThat(status(node).state()).isEqualTo(ConsumerStatus.State.RUNNING);
+                }
                 back.publish("replies", Models.completion("A-1", 1), Map.of());
                 there.publish("replies", Models.completion("A-1", 1), Map.of());
                 back.awaitEmpty(SUB, Duration.ofSeconds(30));
