@@ -32,7 +32,8 @@ enum Release {
     SCHEMA_4_FIRST_WITH_LOOKUP("cc24f82a"),
     SCHEMA_4_FIRST_WITH_AWAITED_AT("bb9d0587"),
     SCHEMA_4_LAST_WITHOUT_TO_INSTANCE("0c4dcdad"),
-    LATEST("4e637df7"),
+    SCHEMA_4_FIRST_WITH_TO_INSTANCE("4e637df7"),
+    LATEST("ecb554b1"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
