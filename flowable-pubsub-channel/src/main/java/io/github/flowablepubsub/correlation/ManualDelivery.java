@@ -3,7 +3,6 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.guard.EndedBranches;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
@@ -65,7 +64,6 @@ public final class ManualDelivery {
         }
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
-            EndedBranches.updateTheirScopes();
             return appConsumers.handle(route.event);
         });
         return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());

@@ -26,6 +26,7 @@ public final class LookupCalls {
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
     private final TriggerCheck triggers;
+    private final UnlockedBranches unlockedBranches;
     private final InPlaceSaver changesInPlace;
 
     /**
@@ -37,6 +38,7 @@ public final class LookupCalls {
     public LookupCalls(String expression, Tokens tokens, Function<ReadRevisions, InPlaceSaver> changesInPlace) {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
+        this.unlockedBranches = new UnlockedBranches(tokens);
         this.changesInPlace = changesInPlace.apply(revisions);
         // The first call detaches the variables that a hook has read.
         ValueWatchers.saveNow(delivery);
@@ -65,18 +67,22 @@ public final class LookupCalls {
         return answer;
     }
 
-    /** Runs an action that the look-up has returned. The values and tasks that its calls return are copies. */
-    public void act(Runnable action) {
-        act(action, InPlaceSaver.NONE);
+    /**
+     * Runs an action that the look-up has returned. The values and tasks that its calls return are copies.
+     *
+     * @param locked whether the delivery names an instance, and so holds its lock
+     */
+    public void act(Runnable action, boolean locked) {
+        act(action, locked, InPlaceSaver.NONE);
     }
 
     /** Runs the action of a deprecated delivery, and saves what the look-up or the action has changed in place. */
-    public void actAndSaveChangesInPlace(Runnable action) {
-        act(action, changesInPlace);
+    public void actAndSaveChangesInPlace(Runnable action, boolean locked) {
+        act(action, locked, changesInPlace);
     }
 
-    private void act(Runnable action, InPlaceSaver saver) {
-        InAction guard = new InAction(saver);
+    private void act(Runnable action, boolean locked, InPlaceSaver saver) {
+        InAction guard = new InAction(locked, saver);
         boolean unused = guard.failures.watch(guard, () -> {
             action.run();
             return true;
@@ -124,9 +130,11 @@ public final class LookupCalls {
 
         private final CaughtFailures failures =
                 new CaughtFailures("action of the look-up " + Texts.printable(expression));
+        private final boolean locked;
         private final InPlaceSaver saver;
 
-        InAction(InPlaceSaver saver) {
+        InAction(boolean locked, InPlaceSaver saver) {
+            this.locked = locked;
             this.saver = saver;
         }
 
@@ -139,7 +147,11 @@ public final class LookupCalls {
                         () -> {
                             triggers.check(command);
                             saver.refreshArgumentsOf(command);
-                            return execute(command, call, failures);
+                            T result = execute(command, call, failures);
+                            if (!locked) {
+                                unlockedBranches.updateScopes();
+                            }
+                            return result;
                         },
                         result -> saver.noteCall(command, result));
             });
@@ -148,9 +160,7 @@ public final class LookupCalls {
 
     private <T> T execute(Command<T> command, Supplier<T> call, CaughtFailures failures) {
         try {
-            T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
-            EndedBranches.updateTheirScopes();
-            return result;
+            return failures.allowingRefusal(() -> undoingRefusedClaim(call));
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {
                 revisions.requireCurrentTargetOf(command);
