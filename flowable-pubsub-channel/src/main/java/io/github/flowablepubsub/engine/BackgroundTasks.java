@@ -34,6 +34,9 @@ final class BackgroundTasks {
      */
     private static final int PAUSE_READS_PER_INSTANCE_CHECK = 6;
 
+    /** The check for instances without a token reads all executions, so by default it runs only every five minutes. */
+    private static final int PAUSE_READS_PER_TOKEN_CHECK = 60;
+
     private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
@@ -75,6 +78,10 @@ final class BackgroundTasks {
                 pauses.multipliedBy(PAUSE_READS_PER_INSTANCE_CHECK),
                 "check for overdue instances and unsent events",
                 node.monitor::check);
+        every(
+                pauses.multipliedBy(PAUSE_READS_PER_TOKEN_CHECK),
+                "check for instances without a token",
+                node.monitor::checkTokens);
         every(fullSweep, "read the deployed channels", channels::refresh);
         every(fullSweep, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(fullSweep, "summarize the log", node.delivery.reporter()::summarize);

@@ -138,16 +138,16 @@ public final class EngineInstanceQueries implements InstanceQueries {
 
     @Override
     public Timeline search(String text) {
-        return transactions.call(
-                session -> withPendingJobs(session, new TimelineSearch(session, channels).byText(text)));
+        return transactions.call(session -> withStalls(session, new TimelineSearch(session, channels).byText(text)));
     }
 
     @Override
     public Timeline timeline(long row) {
-        return transactions.call(session -> withPendingJobs(session, new TimelineSearch(session, channels).byRow(row)));
+        return transactions.call(session -> withStalls(session, new TimelineSearch(session, channels).byRow(row)));
     }
 
-    private Timeline withPendingJobs(InboxSession session, Timeline timeline) {
+    /** Adds the pending jobs, and the instances without a token. */
+    private Timeline withStalls(InboxSession session, Timeline timeline) {
         List<String> instances =
                 timeline.instances().stream().map(Timeline.Instance::id).toList();
         return new Timeline(
@@ -161,7 +161,8 @@ public final class EngineInstanceQueries implements InstanceQueries {
                 timeline.moreSuggestions(),
                 monitor.pendingJobs(session).find(instances, TimelineSearch.MAX_ENTRIES).stream()
                         .map(PendingJobQuery.Found::job)
-                        .toList());
+                        .toList(),
+                EmptyScopeQuery.among(session, instances));
     }
 
     @Override

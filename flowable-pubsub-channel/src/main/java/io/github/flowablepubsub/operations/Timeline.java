@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     in {@code unsent}
  * @param moreSuggestions whether more keys begin with the search text than {@code suggestions} holds
  * @param pendingJobs up to 200 pending jobs of these instances, oldest first
+ * @param withoutToken the ids of those running instances that have no token left in their process or in a sub-process
  */
 public record Timeline(
         List<Entry> entries,
@@ -30,7 +31,32 @@ public record Timeline(
         boolean complete,
         List<FailedJob> failedJobs,
         boolean moreSuggestions,
-        List<PendingJob> pendingJobs) {
+        List<PendingJob> pendingJobs,
+        List<String> withoutToken) {
+
+    /** Creates a timeline in which every running instance has a token. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete,
+            List<FailedJob> failedJobs,
+            boolean moreSuggestions,
+            List<PendingJob> pendingJobs) {
+        this(
+                entries,
+                instances,
+                waiting,
+                unsent,
+                suggestions,
+                complete,
+                failedJobs,
+                moreSuggestions,
+                pendingJobs,
+                List.of());
+    }
 
     /** Creates a timeline without pending jobs. */
     public Timeline(

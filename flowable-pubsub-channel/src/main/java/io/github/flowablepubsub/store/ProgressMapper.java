@@ -262,4 +262,25 @@ public interface ProgressMapper {
 
     /** Returns the suspended process instances of these groups, oldest first. */
     List<SuspendedRow> suspended(Collection<String> groups, boolean cases, int limit);
+
+    record SubProcessRow(String definition, String activity) {}
+
+    /** Returns each sub-process of a model that some instance is in. Null stands for all instances. */
+    List<SubProcessRow> runningSubProcesses(@Nullable Collection<String> instances);
+
+    record EmptyScope(String instance, String definition, @Nullable String root) {}
+
+    /**
+     * Returns the running process instances and sub-processes that have neither a token nor a job, newest instance first.
+     *
+     * @param instances null for all instances
+     * @param subProcesses the sub-processes to check, as {@code definition|subProcess}
+     * @param boundaryEvents their boundary events, as {@code definition|subProcess|event}
+     */
+    List<EmptyScope> emptyScopes(
+            @Nullable Collection<String> instances,
+            Collection<String> subProcesses,
+            Collection<String> boundaryEvents,
+            boolean cases,
+            int limit);
 }

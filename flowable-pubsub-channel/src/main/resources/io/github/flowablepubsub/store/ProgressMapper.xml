@@ -337,4 +337,44 @@
         where <include refid="suspendedGroup"/> in <foreach collection="groups" item="v" open="(" separator="," close=")">#{v}</foreach>
         order by START_TIME_, ID_ limit #{limit}
     </select>
+
+    <!-- The completed instances of a multi-instance sub-process, and the copies for compensation, are inactive. -->
+    <sql id="isRunningSubProcess">
+        s.PARENT_ID_ is not null and s.IS_SCOPE_ is true and s.IS_ACTIVE_ is true and s.IS_MI_ROOT_ is not true
+    </sql>
+
+    <select id="runningSubProcesses" resultType="io.github.flowablepubsub.store.ProgressMapper$SubProcessRow" flushCache="true">
+        select distinct s.PROC_DEF_ID_, s.ACT_ID_ from ${prefix}ACT_RU_EXECUTION s
+        where <include refid="isRunningSubProcess"/> and s.ACT_ID_ is not null
+        <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
+    </select>
+
+    <!-- A job may yet start an asynchronous sub-process, or complete a call activity that has flowable:completeAsync. -->
+    <sql id="scopeHasNoJob">
+        and not exists (select 1 from ${prefix}${jobs} j where j.EXECUTION_ID_ = coalesce(s.SUPER_EXEC_, s.ID_))
+    </sql>
+
+    <!-- One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. -->
+    <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
+        select e.ID_, e.PROC_DEF_ID_, <include refid="root"/>
+        from ${prefix}ACT_RU_EXECUTION s join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
+        where coalesce(s.SUSPENSION_STATE_, 1) != 2
+            <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
+            and (s.PARENT_ID_ is null
+                <if test="subProcesses.size() > 0">
+                    or <include refid="isRunningSubProcess"/> and concat(s.PROC_DEF_ID_, '|', s.ACT_ID_)
+                        in <foreach collection="subProcesses" item="v" open="(" separator="," close=")">#{v}</foreach>
+                </if>)
+            and not exists (
+                select 1 from ${prefix}ACT_RU_EXECUTION c where c.PARENT_ID_ = s.ID_ and c.IS_EVENT_SCOPE_ is not true
+                <if test="boundaryEvents.size() > 0">
+                    and concat_ws('|', s.PROC_DEF_ID_, s.ACT_ID_, c.ACT_ID_)
+                        not in <foreach collection="boundaryEvents" item="v" open="(" separator="," close=")">#{v}</foreach>
+                </if>)
+            <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_JOB"/></include>
+            <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_TIMER_JOB"/></include>
+            <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/></include>
+            <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_DEADLETTER_JOB"/></include>
+        order by e.START_TIME_ desc, e.ID_ limit #{limit}
+    </select>
 </mapper>

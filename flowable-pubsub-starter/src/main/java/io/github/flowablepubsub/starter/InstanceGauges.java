@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Gauges for overdue instances, unsent events, jobs and paused channels, read from this node's cached state. */
+/** Gauges for stuck instances, unsent events, jobs and paused channels, read from this node's cached state. */
 final class InstanceGauges {
     private final PubSubRuntime runtime;
     private final MultiGauge overdue;
@@ -36,6 +36,10 @@ final class InstanceGauges {
                 .register(registry);
         this.paused = MultiGauge.builder("flowable.pubsub.channel.paused")
                 .description("1 while an operator has paused the channel")
+                .register(registry);
+        Gauge.builder("flowable.pubsub.instances.without.token", () -> runtime.instanceStatus()
+                        .withoutToken())
+                .description("running process instances that have no token left in the process or in a sub-process")
                 .register(registry);
         failedJobs(registry, FailedJob.State.FAILING, FailedJobs.Counts::failing);
         failedJobs(registry, FailedJob.State.DEAD_LETTERED, FailedJobs.Counts::deadLettered);

@@ -50,7 +50,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 timeline.complete(),
                 timeline.failedJobs().stream().map(this::shown).toList(),
                 timeline.moreSuggestions(),
-                timeline.pendingJobs());
+                timeline.pendingJobs(),
+                timeline.withoutToken());
     }
 
     Sends sends(int limit) {
