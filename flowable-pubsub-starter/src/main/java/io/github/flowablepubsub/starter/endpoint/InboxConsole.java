@@ -1,18 +1,30 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import com.google.common.base.Suppliers;
 import com.google.common.html.HtmlEscapers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.io.support.ResourcePatternResolver;
 import org.springframework.util.MimeType;
 
 /** Serves the static files of the browser console, which calls {@link InboxEndpoint} like any other client. */
 final class InboxConsole {
+
+    private static final String ROOT = "/io/github/flowablepubsub/starter/console/";
+    private static final MimeType HTML = MimeType.valueOf("text/html;charset=UTF-8");
 
     /** Allows one folder, and no dot but the extension's, so that a name can't lead out of the console's resources. */
     private static final Pattern SCRIPT = Pattern.compile("([a-z]+/)?[a-z-]+\\.js");
@@ -22,6 +34,9 @@ final class InboxConsole {
     /** The diagram library, which the build unpacks from its WebJar. */
     private static final String LIBRARY = "bpmn-visualization/bpmn-visualization.min.js";
 
+    /** The name under which the diagram library is served. */
+    private static final String LIBRARY_NAME = "bpmn-visualization.js";
+
     /**
      * JavaScript that is appended to the diagram library to make it an ES module, because the page's Content Security
      * Policy allows an import but no added script element. Also shadows {@code DOMParser}, which the policy forbids and
@@ -29,13 +44,31 @@ final class InboxConsole {
      */
     private static final String LIBRARY_EXPORT = "\nvar DOMParser;\nexport default bpmnvisu;\n";
 
+    private static final Supplier<ConsoleCaching> CACHING = Suppliers.memoize(() -> new ConsoleCaching(assets()));
+
     private InboxConsole() {}
 
     /** Returns the console's file with the given name, such as {@code order/order.js}; null if there is none. */
     static @Nullable WebEndpointResponse<Object> file(String name) {
-        if (isPage(name)) {
-            return read("console.html", "text/html", "");
-        } else if (name.equals("bpmn-visualization.js")) {
+        return isPage(name) ? page() : asset(name);
+    }
+
+    /** Returns the response for a path such as {@code assets/HASH/order/order.js}; null if there is no such file. */
+    static @Nullable Object hashedFile(List<String> path) {
+        String name = ConsoleCaching.fileName(path);
+        WebEndpointResponse<Object> file = name == null ? null : asset(name);
+        return file == null ? null : CACHING.get().response(path, file);
+    }
+
+    private static WebEndpointResponse<Object> page() {
+        String page = Objects.requireNonNull(text("console.html"))
+                .replace("{assets}", CACHING.get().prefix());
+        return new WebEndpointResponse<>(page, HTML);
+    }
+
+    /** Returns the script or style sheet with the given name; null if there is none. */
+    private static @Nullable WebEndpointResponse<Object> asset(String name) {
+        if (name.equals(LIBRARY_NAME)) {
             return read(LIBRARY, "text/javascript", LIBRARY_EXPORT);
         } else if (SCRIPT.matcher(name).matches()) {
             return read(name, "text/javascript", "");
@@ -45,6 +78,36 @@ final class InboxConsole {
         return null;
     }
 
+    /**
+     * Returns the text of each script and style sheet by its name, as it is served. The map is empty if the class loader
+     * can't list the files, as in a jar that was repackaged without directory entries.
+     */
+    static Map<String, String> assets() {
+        Map<String, String> texts = new HashMap<>();
+        for (String resource : resources()) {
+            String name = resource.equals(LIBRARY) ? LIBRARY_NAME : resource;
+            WebEndpointResponse<Object> file = asset(name);
+            if (file != null) {
+                texts.put(name, String.valueOf(file.getBody()));
+            }
+        }
+        return texts;
+    }
+
+    private static List<String> resources() {
+        ResourcePatternResolver resolver = new PathMatchingResourcePatternResolver(InboxConsole.class.getClassLoader());
+        List<String> names = new ArrayList<>();
+        try {
+            for (Resource resource : resolver.getResources("classpath*:" + ROOT + "**/*.*")) {
+                String url = resource.getURL().toString();
+                names.add(url.substring(url.lastIndexOf(ROOT) + ROOT.length()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return names;
+    }
+
     /** Returns whether a path segment is {@code console}, the name of the console's HTML page. */
     static boolean isPage(@Nullable Object name) {
         return "console".equals(name);
@@ -52,7 +115,7 @@ final class InboxConsole {
 
     /**
      * Returns an HTML page that redirects from {@code console/} to {@code console}. An HTTP redirect is impossible,
-     * because an Actuator operation can't set headers.
+     * because a {@link WebEndpointResponse} has no headers.
      */
     static WebEndpointResponse<Object> redirect() {
         return Objects.requireNonNull(read("redirect.html", "text/html", ""));
@@ -65,7 +128,7 @@ final class InboxConsole {
     static WebEndpointResponse<Object> forbidden(String why) {
         String page = Objects.requireNonNull(text("forbidden.html"))
                 .replace("{why}", HtmlEscapers.htmlEscaper().escape(why));
-        return new WebEndpointResponse<>(page, Responses.FORBIDDEN, MimeType.valueOf("text/html;charset=UTF-8"));
+        return new WebEndpointResponse<>(page, Responses.FORBIDDEN, HTML);
     }
 
     private static @Nullable WebEndpointResponse<Object> read(String name, String type, String suffix) {
@@ -76,8 +139,7 @@ final class InboxConsole {
     }
 
     private static @Nullable String text(String name) {
-        String resource = "/io/github/flowablepubsub/starter/console/" + name;
-        try (InputStream file = InboxConsole.class.getResourceAsStream(resource)) {
+        try (InputStream file = InboxConsole.class.getResourceAsStream(ROOT + name)) {
             return file == null ? null : new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -76,14 +76,16 @@ public class InboxEndpoint {
     }
 
     /**
-     * Handles the paths that no other operation matches. The only valid such path is {@code console/}, with a trailing
-     * slash.
+     * Handles the paths that no other operation matches: {@code console/} with a trailing slash, and the console's files
+     * below {@code assets/HASH/}.
      */
     @ReadOperation
-    public WebEndpointResponse<Object> readOther(@Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
-        return path.length == 1 && InboxConsole.isPage(path[0])
-                ? InboxConsole.redirect()
-                : Responses.problem(WebEndpointResponse.STATUS_NOT_FOUND, "There is no such route");
+    public Object readOther(@Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
+        if (path.length == 1 && InboxConsole.isPage(path[0])) {
+            return InboxConsole.redirect();
+        }
+        Object file = InboxConsole.hashedFile(List.of(path));
+        return file == null ? Responses.problem(WebEndpointResponse.STATUS_NOT_FOUND, "There is no such route") : file;
     }
 
     @WriteOperation

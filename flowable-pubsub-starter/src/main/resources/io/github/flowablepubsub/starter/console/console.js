@@ -40,8 +40,8 @@ function markTab(fragment) {
 }
 
 /**
- * The views by path, each with its name for the browser's tab. Spring Security forbids caching, so a page load waits
- * only for the scripts of the view that it shows.
+ * The views by path, each with its name for the browser's tab. A page load waits only for the scripts of the view
+ * that it shows, which matters while the browser has not cached them.
  * @type {Record<string, [string, () => Promise<{ default: View }>]>}
  */
 const VIEWS = {

@@ -46,8 +46,13 @@ final class ConsoleApp {
 
     /** Logs the user out once the console has loaded all its views, which it does just after showing the first. */
     static void loseSession(Browser browser) {
-        browser.run("return import('./console.js').then(() => null)");
+        awaitAllViews(browser);
         browser.deleteCookies();
+    }
+
+    /** Waits until the page's entry script has finished. Importing it by another address would run it a second time. */
+    static void awaitAllViews(Browser browser) {
+        browser.run("return import(document.querySelector('script').src).then(() => null)");
     }
 
     static String endpoint(ConfigurableApplicationContext app) {

@@ -459,7 +459,7 @@ class OrderPageTest extends ConsoleFixture {
         drawn("Path taken.*Timeline");
         assertThat(requests())
                 .allMatch(url -> url.contains("127.0.0.1"))
-                .filteredOn(url -> url.endsWith("/pubsubinbox/bpmn-visualization.js"))
+                .filteredOn(url -> url.matches(".*/pubsubinbox/assets/\\w+/bpmn-visualization\\.js"))
                 .hasSize(1);
         assertThat(browser.run("return blocked.join()")).isEqualTo("");
 
