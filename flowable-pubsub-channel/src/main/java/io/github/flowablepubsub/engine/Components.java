@@ -20,6 +20,7 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.instances.CancelledJobs;
 import io.github.flowablepubsub.instances.EngineInstanceQueries;
 import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
@@ -94,6 +95,7 @@ final class Components {
     final ModelCheck modelCheck;
     final PubSubInboxService inbox;
     final InstanceMonitor monitor;
+    final CancelledJobs cancelledJobs;
     final TableState table;
 
     /** Reloads the deployed channels. Set by {@code PubSubRuntime}, which is created after these components. */
@@ -182,6 +184,7 @@ final class Components {
         MessageEditor editor =
                 new MessageEditor(channels, reader, delivery.correlator().queries(), store, updates);
         monitor = new InstanceMonitor(transactions, channels, events);
+        cancelledJobs = new CancelledJobs(registry);
         EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels, monitor);
         inbox = new PubSubInboxService(
                 transactions,

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
@@ -148,14 +149,23 @@ final class SendQuery {
      * evaluate to a Pub/Sub channel.
      */
     List<String> channels(String keys) {
+        return channels(keys, outbound::contains);
+    }
+
+    static List<String> channels(String keys, Predicate<String> isPubSub) {
         return keys.contains("{")
                 ? List.of(keys)
-                : Stream.of(keys.split(",", -1)).filter(outbound::contains).toList();
+                : Stream.of(keys.split(",", -1)).filter(isPubSub).toList();
+    }
+
+    /** Returns whether a send task has yet to send its event while it has a job of this handler type. */
+    static boolean precedesSend(@Nullable String handler) {
+        return "async-send-event".equals(handler) || "async-continuation".equals(handler);
     }
 
     /** Returns whether the jobs at the given activity are Pub/Sub send jobs, which {@link #find} already reports. */
     boolean lists(ProgressMapper.JobPlace place) {
-        return ("async-send-event".equals(place.handler()) || "async-continuation".equals(place.handler()))
+        return precedesSend(place.handler())
                 && place.activity() != null
                 && task(place.definition(), place.activity()).isPresent();
     }

@@ -7,8 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.job.api.Job;
 import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.JobProcessor;
 import org.flowable.job.service.JobServiceConfiguration;
@@ -49,7 +52,13 @@ public final class SendJobs {
         }
     }
 
-    static boolean isSend(JobInfo job) {
+    /** Returns whether the command is sending this job's event. */
+    public static boolean isRunning(Job job, CommandContext command) {
+        return command.getAttribute(SendReceipts.SENDER) instanceof ExecutionEntity sender
+                && sender.getId().equals(job.getExecutionId());
+    }
+
+    public static boolean isSend(JobInfo job) {
         return AsyncSendEventJobHandler.TYPE.equals(job.getJobHandlerType());
     }
 }
