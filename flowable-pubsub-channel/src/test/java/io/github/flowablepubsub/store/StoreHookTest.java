@@ -3,6 +3,7 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.lab.InboxTable;
@@ -10,6 +11,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.SubscriptionOptions;
+import io.github.flowablepubsub.subscriber.Intakes;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.sql.Connection;
@@ -128,7 +130,7 @@ class StoreHookTest {
                 lab.publish("batch", Models.completion("refused", 13));
                 lab.publish("batch", Models.completion("refused", 2));
                 lab.publish("batch", Models.completion("other", 1));
-                await().during(Duration.ofSeconds(2)).until(() -> lab.server.unacked("batch-sub") == 4);
+                await().until(() -> Intakes.queued(lab.node.pubsub, new ChannelId("batch", "")) == 3);
             } else if (messages.stream()
                     .anyMatch(message -> message.content().text().contains("13"))) {
                 throw new IOException("refused");

@@ -77,7 +77,7 @@ class ConsumerStatusTest {
         aMessageArrives("belated", "belated");
         assertThat(runs("belated").error()).isNull();
         lines.close();
-        assertThat(lines.all().stream().filter(line -> !line.startsWith("INFO")))
+        assertThat(lines.about("belated").stream().filter(line -> !line.startsWith("INFO")))
                 .as("one line, whoever writes it")
                 .singleElement()
                 .asString()

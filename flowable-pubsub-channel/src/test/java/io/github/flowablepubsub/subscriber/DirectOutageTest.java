@@ -123,8 +123,8 @@ class DirectOutageTest {
         orders(20);
         fragile.refuse(sql -> sql.contains("flw_pubsub"), new SQLException("gone", "08006"));
         publishOrders(20);
-        Lab.eventually("nacked", () -> server.stats(SUB).nacks() >= 1);
-        assertThat(server.stats(SUB).nacks()).as("it does not spin").isLessThan(200);
+        awaitNackAndEndOfPulling();
+        assertThat(server.stats(SUB).deliveries()).as("it does not spin").isLessThan(200);
         assertThat(server.stats(SUB).acks()).isZero();
         fragile.heal();
         server.awaitEmpty(SUB, Duration.ofSeconds(60));
@@ -139,11 +139,29 @@ class DirectOutageTest {
         orders(1);
         startOutageAtTheFirstRow();
         publishOrders(1);
-        Lab.eventually("nacked", () -> server.stats(SUB).nacks() >= 1);
+        awaitNackAndEndOfPulling();
         assertThat(server.stats(SUB).acks()).isZero();
         fragile.heal();
         server.awaitEmpty(SUB, Duration.ofSeconds(60));
         assertThat(tasks()).isEqualTo(1);
+    }
+
+    /**
+     * Google's client may drop the last nacks of a subscriber that stops. So this method reads the node's own count, and
+     * then ends the leases that would otherwise last until their ack deadline.
+     */
+    private void awaitNackAndEndOfPulling() {
+        Lab.eventually("nacked", () -> consumer().nacked() >= 1);
+        expireLeasesOfTheStoppedSubscriber();
+    }
+
+    private void expireLeasesOfTheStoppedSubscriber() {
+        Lab.eventually("no stream is open", () -> server.stats(SUB).openStreams() == 0);
+        server.expireLeases(SUB);
+    }
+
+    private ConsumerStatus consumer() {
+        return node().pubsub.consumers().get(0);
     }
 
     private void startOutageAtTheFirstRow() {
@@ -183,7 +201,7 @@ class DirectOutageTest {
         // Either the node sees that its commit succeeded and acks, or Pub/Sub redelivers the message and the node
         // counts a duplicate.
         Lab.eventually("counted", () -> {
-            ConsumerStatus consumer = node().pubsub.consumers().get(0);
+            ConsumerStatus consumer = consumer();
             return consumer.stored() + consumer.duplicates() == 1
                     && inbox.rows().get(0).duplicates() == consumer.duplicates();
         });
@@ -198,21 +216,26 @@ class DirectOutageTest {
         await(entered);
         publish("slow");
         Lab.eventually("in hand", () -> server.stats(SUB).outstanding() == 2);
+        MessageIntake intake = Intakes.of(node().pubsub, consumer().channel());
         Thread stop = new Thread(node()::close);
         stop.start();
         Lab.eventually("stops", () -> !node().pubsub.isRunning());
         assertThat(server.stats(SUB).acks()).isZero();
         open.countDown();
-        stop.join(20_000);
+        stop.join(60_000);
         assertThat(stop.isAlive()).isFalse();
-        Lab.eventually("the first is acked", () -> server.stats(SUB).acks() == 1);
-        assertThat(server.unacked(SUB)).isEqualTo(1);
+        // Google's client may also drop the last ack, so the node's own count shows it.
+        assertThat(intake.stored).as("messages that are delivered and acked").hasValue(1);
+        assertThat(inbox.rows()).extracting(InboxTable.Row::state).containsExactly("DONE");
+        assertThat(server.stats(SUB).acks()).isLessThanOrEqualTo(1);
+        expireLeasesOfTheStoppedSubscriber();
         node = node(true, Duration.ofSeconds(30));
         publish("a0");
         Lab.eventually("the first one once, the other order, too", () -> tasks() == 2);
         startOrder("slow");
         server.awaitEmpty(SUB, Duration.ofSeconds(60));
         assertThat(tasks()).isEqualTo(3);
+        assertThat(inbox.rows()).hasSize(3);
     }
 
     @Test

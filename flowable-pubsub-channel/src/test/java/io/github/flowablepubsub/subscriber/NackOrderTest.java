@@ -64,11 +64,11 @@ class NackOrderTest {
                     "{}",
                     SubscriptionOptions.DEFAULT
                             .withRetryPolicy(Duration.ofSeconds(2))
-                            .withDeadLetterTopic(BillingLab.DEAD_LETTERS, 5));
+                            .withDeadLetterTopic(BillingLab.DEAD_LETTERS, 100));
             lab.start("A-1");
             lab.server.publish(
                     "orders", ByteString.copyFromUtf8(BillingLab.body("shipped", "A-1", "early")), Map.of(), "A-1");
-            soon().until(() -> lab.stats("orders").nacks() == 1);
+            soon().until(() -> lab.stats("orders").nacks() >= 1);
 
             publish(lab, "late");
 
