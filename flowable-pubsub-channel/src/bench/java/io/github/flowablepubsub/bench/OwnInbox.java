@@ -18,14 +18,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.flowable.engine.impl.util.CommandContextUtil;
 
 /**
  * The inbox that a team would write instead of using the plugin. A subscriber inserts each message before its ack.
- * Workers claim the oldest open row of each order, and call {@link OrderListener} in the same transaction.
+ * Workers claim the oldest open row of each order, and deliver it in the same transaction.
  */
 final class OwnInbox implements AutoCloseable {
+
+    /** The number of workers with which the plugin's relay starts. */
+    static final int WORKERS = 4;
 
     private static final String[] SCHEMA = {
         """
@@ -61,10 +66,14 @@ final class OwnInbox implements AutoCloseable {
             end $$
             """;
 
+    /** An engine without the plugin, and the code that delivers a message's body to it. */
+    private record Application(Node node, Consumer<String> receiver) {}
+
     final Scenario scenario;
     final Node node;
 
     private final DataSource pool;
+    private final Consumer<String> receiver;
     private final Client client;
     private final List<Future<?>> workers = new ArrayList<>();
 
@@ -75,19 +84,38 @@ final class OwnInbox implements AutoCloseable {
     private final LongAdder transactions = new LongAdder();
     private volatile boolean closed;
 
-    /** Starts an engine without the plugin, the subscriber and the workers, on a new database. */
-    OwnInbox(Postgres server, int workerCount, int maxPerTransaction) throws SQLException {
+    /** Starts an inbox whose workers call {@link OrderListener}. */
+    static OwnInbox withListener(Postgres server, int maxPerTransaction) throws SQLException {
+        return new OwnInbox(server, maxPerTransaction, pool -> {
+            Node node = Node.start(pool, PubSubEngineConfigurator.disabled());
+            OrderListener.deployProcess(node);
+            return new Application(node, body -> OrderListener.receive(node.engine.getRuntimeService(), body));
+        });
+    }
+
+    /** Starts an inbox whose workers call the event registry's {@code eventReceived}, for one message per transaction. */
+    static OwnInbox withEventRegistry(Postgres server) throws SQLException {
+        return new OwnInbox(server, 1, pool -> {
+            Stock stock = new Stock(pool);
+            return new Application(stock.node, stock::received);
+        });
+    }
+
+    /** Starts the application, the subscriber and the workers, on a new database. */
+    private OwnInbox(Postgres server, int maxPerTransaction, Function<DataSource, Application> start)
+            throws SQLException {
         scenario = new Scenario(server);
         scenario.db.sql(SCHEMA);
         scenario.db.sql(CLAIM_FUNCTION.formatted(maxPerTransaction));
         pool = scenario.counting.wrap(scenario.db.pool(EndToEndBench.POOL));
-        node = Node.start(pool, PubSubEngineConfigurator.disabled());
-        OrderListener.deployProcess(node);
+        Application application = start.apply(pool);
+        node = application.node();
+        receiver = application.receiver();
         scenario.addStep(node);
-        arrivals = new ArrayBlockingQueue<>(workerCount);
+        arrivals = new ArrayBlockingQueue<>(WORKERS);
         client = Client.start(scenario.pubsub.endpoint(), Models.CHANNEL + "-sub", this::storeThenAck);
-        ExecutorService threads = Executors.newFixedThreadPool(workerCount);
-        for (int i = 0; i < workerCount; i++) {
+        ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
+        for (int i = 0; i < WORKERS; i++) {
             workers.add(threads.submit(this::work));
         }
         threads.shutdown();
@@ -132,7 +160,9 @@ final class OwnInbox implements AutoCloseable {
         try (PreparedStatement statement = connection.prepareStatement("select claim() as body");
                 ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {
-                orders.add(OrderListener.receive(node.engine.getRuntimeService(), rows.getString("body")));
+                String body = rows.getString("body");
+                receiver.accept(body);
+                orders.add(OrderListener.orderOf(body));
             }
         } catch (SQLException e) {
             throw new IllegalStateException("Can't claim messages", e);

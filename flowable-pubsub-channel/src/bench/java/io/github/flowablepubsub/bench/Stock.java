@@ -48,7 +48,7 @@ final class Stock implements AutoCloseable {
                 .deploy();
     }
 
-    /** Delivers an event synchronously, and returns after the commit. */
+    /** Delivers an event synchronously, in the caller's Flowable command if there is one. */
     void received(String event) {
         adapter.received(event);
     }
