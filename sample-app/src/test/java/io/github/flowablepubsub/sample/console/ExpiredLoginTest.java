@@ -101,7 +101,7 @@ class ExpiredLoginTest {
     }
 
     @Test
-    void aLostSessionIsReportedWithoutAPasswordPrompt() throws IOException {
+    void aLostSessionIsReportedWithoutAPasswordPrompt_andTryAgainLeadsToTheLogin() throws IOException {
         browser.open(ConsoleApp.endpoint(app) + "/console?at=/audit");
         browser.logIn("erika", "letmein");
         browser.textWith("Logged in as erika");
@@ -113,6 +113,11 @@ class ExpiredLoginTest {
         ConsoleFixture.soon().until(() -> !challenged.isEmpty() || hasFailed());
         assertThat(challenged).isEmpty();
         browser.textWith("Your login has expired");
+
+        browser.click(By.xpath("//button[.='Try again']"));
+        browser.logIn("erika", "letmein");
+
+        browser.textWith("Logged in as erika.*Problems");
     }
 
     /** The browser sends its cached password unasked only to the paths below the console's folder. */

@@ -21,6 +21,9 @@ export const session = {
 /** Reports that the endpoint's responses do not reach the console as they were made. No view can work then. */
 export class ChangedResponse extends Error {}
 
+/** Reports that the user must log in again. Only loading the page leads to the login. */
+export class ExpiredLogin extends Error {}
+
 export async function loadSession() {
   const loaded = await get("/session");
   if (typeof loaded.mayWrite !== "boolean") {
@@ -68,7 +71,7 @@ export async function post(path, body) {
 async function read(response) {
   // An application with a login page redirects to it.
   if (response.type === "opaqueredirect" || response.status === 401) {
-    throw new Error("Your login has expired. Reload the page to log in again.");
+    throw new ExpiredLogin("Your login has expired. Reload the page to log in again.");
   }
   const answer = await response
     .text()

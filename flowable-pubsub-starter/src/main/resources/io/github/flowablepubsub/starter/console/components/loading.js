@@ -1,4 +1,5 @@
 /** Fills a part of the page with a response, and keeps it current without disturbing its reader. */
+import { ExpiredLogin } from "../api/requests.js";
 import { el, nodes } from "./dom.js";
 
 const REFRESH_MILLIS = 15_000;
@@ -25,7 +26,8 @@ export async function fill(target, response, render) {
   try {
     target.replaceChildren(...nodes(await render(await response)));
   } catch (error) {
-    target.replaceChildren(showFailure(errorText(error), () => dispatchEvent(new Event("inboxchange"))));
+    const retry = () => (error instanceof ExpiredLogin ? location.reload() : dispatchEvent(new Event("inboxchange")));
+    target.replaceChildren(showFailure(errorText(error), retry));
   }
   target.removeAttribute("aria-busy");
 }
