@@ -279,6 +279,6 @@ public final class DeduplicationKeys {
     private String conflict(NewMessage message, Holder first) {
         String holder = first.rowId() == null ? "an earlier message" : "row " + first.rowId();
         return "Same deduplication key as " + holder + ", but another " + difference(message, first) + ". Message "
-                + message.messageId() + " came after message " + first.messageId();
+                + message.messageId() + " conflicts with message " + first.messageId();
     }
 }

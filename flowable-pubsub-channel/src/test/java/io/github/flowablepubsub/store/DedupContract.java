@@ -114,7 +114,7 @@ interface DedupContract {
             assertThat(row.reason()).isEqualTo("DUPLICATE_CONFLICT");
             assertThat(row.error())
                     .isEqualTo("Same deduplication key as row " + first + ", but another body. Message "
-                            + row.messageId() + " came after message 1");
+                            + row.messageId() + " conflicts with message 1");
         });
     }
 
@@ -137,7 +137,7 @@ interface DedupContract {
         assertThat(rows(channel)).extracting(InboxTable.Row::state).containsExactly("OPEN", "PARKED");
         assertThat(rows(channel).get(1).error())
                 .startsWith("Same deduplication key as an earlier message, but another body.")
-                .endsWith("came after message 1");
+                .endsWith("conflicts with message 1");
     }
 
     @Test
