@@ -63,6 +63,7 @@ final class ChannelControl {
             if (session.actions().updatePause(channel, scope.name(), action.actor(), action.why()) == 0) {
                 session.actions().insertPause(channel, scope.name(), action.actor(), action.why());
             }
+            // Stored format: the console parses "scope" and the name. Never reword.
             action.audit(session, ActionMapper.Subject.of(channel, null), "scope " + scope);
             return true;
         });

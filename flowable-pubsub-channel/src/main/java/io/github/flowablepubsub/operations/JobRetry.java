@@ -103,6 +103,7 @@ final class JobRetry {
             return false;
         }
         ChannelId channel = new ChannelId(Keys.column(send.channel()), send.tenant());
+        // Stored format: the console parses "was" and the state. Never reword.
         action.audit(
                 session, subject(session, channel, send.instance()), "event " + send.event() + " was " + send.state());
         AfterCommit.run(() -> log.info(

@@ -24,6 +24,7 @@ const ACTIONS = {
  * @param {string} detail
  */
 function detailText(detail) {
+  // Stored format: these patterns also read the entries of earlier releases. Never reword.
   return detail
     .replace(/^(new )?bulk operation( \d+)?, /, "in a bulk operation, ")
     .replace(/, left waiting: (.+)$/, (_, ids) => `, left ${count(ids.split(" ").length, "token")} waiting`)
