@@ -265,7 +265,7 @@ class DoubleTokenTest {
         assertThat(deliverAndRemove(parked)).isInstanceOf(RepairResult.Refused.class);
         deliver(parked);
 
-        assertEachWaitIsRefused(order, "Flowable");
+        assertEachWaitIsRefused(order, model.refusal, "no double token");
         assertThat(waits(order)).hasSize(waits - 1);
     }
 
@@ -649,11 +649,13 @@ class DoubleTokenTest {
                 .map(entry -> ((Timeline.Action) entry).audit());
     }
 
-    private void assertEachWaitIsRefused(Order order, String why) {
+    private void assertEachWaitIsRefused(Order order, String... reasons) {
         assertThat(waits(order)).isNotEmpty().allSatisfy(wait -> assertThat(
                         service.removeToken(wait.instance(), wait.subscription(), "erika", "a try"))
                 .asString()
-                .contains("Refused", why));
+                .contains("Refused")
+                .containsAnyOf(reasons)
+                .doesNotContain("state in Flowable"));
     }
 
     private void assertBilledOnceAndEnded(Order order) {

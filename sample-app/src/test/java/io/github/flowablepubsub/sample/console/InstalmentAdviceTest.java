@@ -409,6 +409,7 @@ class InstalmentAdviceTest extends ConsoleFixture {
         assertThat(Files.readString(source))
                 .containsIgnoringWhitespaces(Manual.snippet("console.md", "java: merge-tokens"));
         String instance = forkTwice("C-13");
+        assertThat(order("C-13")).contains("console.md#doubles-that-the-console-refuses");
         long parked = publish("paid", "{'id': 'C-13', 'amount': 30}", MessageState.PARKED);
         assertThat(order("C-13")).contains("Double token").doesNotContain("Remove this token");
 
