@@ -21,6 +21,8 @@ type Order = {
   instance(id: string): Instance | undefined;
   keyOf(instance: string): string | undefined;
   callerOf(instance: string): Instance | undefined;
+  /** Follows each mention of an instance's name. `link` includes it. */
+  idSuffix(instance: string): string;
   link(instance: string): Link;
   activity(instance: string, activity: string): string;
 };
@@ -66,7 +68,7 @@ type Verdict = {
   why: Phrase;
   /** What to do. */
   next?: Phrase;
-  /** The rows of the delivered messages that it mentions. Their receivers are named below the headline. */
+  /** The rows of the delivered messages that it warns of. Their receivers are named below the headline. */
   delivered?: number[];
   /** Becomes the one filled button. */
   advised?: OptionalAction;

@@ -73,6 +73,7 @@ const parts = fc.record({
   ),
   paused: few(channel),
   keyless: rarely,
+  withoutToken: rarely,
   rights: fc.record(Object.fromEntries(Object.keys(build.OPERATOR).map((right) => [right, fc.boolean()]))),
 });
 
@@ -105,6 +106,7 @@ export const orders = fc.oneof(parts, quiet).map((given) => {
     waiting: owned(given.waits, (wait, index) => waitOf(wait, index, inbox)),
     entries: inbox.flatMap((each) => entriesOf(each, instances)),
   };
+  const isIdle = ({ id, status }) => status === "RUNNING" && !timeline.waiting.some(({ instance }) => instance === id);
   const facts = build.facts({
     ...timeline,
     instances,
@@ -118,6 +120,7 @@ export const orders = fc.oneof(parts, quiet).map((given) => {
     tokens: owned(given.tokens, build.token),
     pauses: [...new Set(given.paused)].map((channel) => build.pause({ channel })),
     strays: build.strays({ keyless: given.keyless ? [{ filter: {}, messages: 1 }] : [] }),
+    withoutToken: given.withoutToken ? running.filter(isIdle).map(({ id }) => id) : [],
     rights: given.rights,
   });
   return { facts, inbox };

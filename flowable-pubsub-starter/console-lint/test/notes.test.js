@@ -22,7 +22,7 @@ const booked = { instances, entries: delivery(2, 8, "old") };
 const inboxMessages = [{ row: 2, state: "DONE", receivedAt: at(8) }];
 const restarted = { ...booked, waiting: [wait({ overdue: true, inboxMessages })] };
 const copy = message({ state: "PARKED", reason: "DUPLICATE_CONFLICT", deliveredCopies: [2] });
-const CANCELLED = /reached Order A-1 \(cancelled\)\./;
+const CANCELLED = /reached Order A-1 #old \(cancelled\)\./;
 
 test("a restarted order names its delivered payment, and entering stays possible", () => {
   const { advised, actions, notes } = diagnose(facts(restarted));
@@ -51,7 +51,7 @@ test("a delivered copy comes with the status of its instance", () => {
 test("every headline of a restarted order warns of its delivered payment", () => {
   const waiting = [wait({ inboxMessages })];
   for (const given of [{}, { pauses: [pause()] }, { messages: [message({ state: "PARKED" })] }]) {
-    assert.match(read(diagnose(facts({ ...booked, waiting, ...given })).notes), /\(cancelled\).*may book it twice/);
+    assert.match(read(diagnose(facts({ ...booked, waiting, ...given })).notes), /\(cancelled\).*processed twice/);
   }
 });
 
@@ -99,4 +99,62 @@ test("an unfinished job has no link to the page that lists it", () => {
   const [problem] = diagnose(facts({ messages: [copy], pendingJobs: [pendingJob({ late: false })] })).otherProblems;
   assert.equal(read(problem.fact), "The step “Book” has not finished yet.");
   assert.equal(problem.link, undefined);
+});
+
+const headlineOf = (given) => {
+  const { why, deadlines, next, notes, possibleCauses } = diagnose(facts(given));
+  return read([why, deadlines, next, notes, possibleCauses]);
+};
+
+test("no headline advises ending a wait, and a cancelled receiver leads to the manual", () => {
+  for (const status of ["CANCELLED", "ENDED"]) {
+    const instances = [instance(), instance({ id: "old", status, ended: at(12) })];
+    for (const given of [restarted, { entries: delivery(2, 11, "old") }, { ...restarted, messages: [copy] }]) {
+      const text = headlineOf({ ...given, instances });
+      assert.doesNotMatch(text, /in Flowable/);
+      assert.equal(text.includes("“An order was restarted”"), status === "CANCELLED");
+    }
+  }
+});
+
+test("a headline warns once of a second message, however many messages it names", () => {
+  const refund = wait({ event: "refunded", inboxMessages: [{ ...inboxMessages[0], row: 3 }] });
+  for (const hour of [8, 11]) {
+    const entries = [...delivery(2, hour, "old"), ...delivery(3, 8, "old")];
+    const text = headlineOf({ instances, entries, waiting: [...restarted.waiting, refund] });
+    assert.match(text, /row 2.*row 3/);
+    assert.equal(text.match(/twice/g).length, 1);
+    assert.equal(text.match(/was restarted/g).length, 1);
+  }
+});
+
+const endedAt = (hour, changes) => wait({ endingTimer: { activity: "giveUp", due: at(hour) }, ...changes });
+
+test("the three earliest timers are named, earliest first", () => {
+  const { deadlines } = diagnose(facts({ waiting: [14, 12, 15, 13].map((hour) => endedAt(hour)), pauses: [pause()] }));
+  assert.deepEqual(read(deadlines).match(/\d+:00/g), ["12:00", "13:00", "14:00"]);
+});
+
+test("the timers of two instances with one name say whose they are", () => {
+  const twins = [instance(), instance({ id: "i2" })];
+  const waiting = twins.map(({ id }) => endedAt(12, { instance: id }));
+  const { deadlines } = diagnose(facts({ instances: twins, waiting, pauses: [pause()] }));
+  assert.match(read(deadlines), /in Order #i1: The timer.*in Order #i2: The timer/);
+});
+
+test("a healthy wait names its timer or the time when it becomes overdue, whichever comes first", () => {
+  const next = (...waiting) => read(diagnose(facts({ waiting })).next).trim();
+  const byTimer = "It has waited since 10:00. The timer “giveUp” ends this wait at 12:00.";
+  const overdue = "It has waited since 10:00, and becomes overdue at 11:00.";
+  assert.equal(next(endedAt(12, { expectedBy: at(13) })), byTimer);
+  assert.equal(next(endedAt(12)), byTimer);
+  assert.equal(next(endedAt(12, { expectedBy: at(11) })), overdue);
+  assert.equal(next(endedAt(12, { expectedBy: at(13) }), wait({ expectedBy: at(11) })), overdue);
+  assert.match(next(endedAt(14), endedAt(12, { activity: "ship" })), /00\. At “ship”: The timer .* at 12:00\.$/);
+});
+
+test("the headline does not repeat a timer that stands below it", () => {
+  const keyless = [{ filter: { channel: "payments" }, messages: 1 }];
+  const text = headlineOf({ waiting: [endedAt(12, { expectedBy: at(13) })], strays: strays({ keyless }) });
+  assert.deepEqual(text.match(/The timer|overdue/g), ["The timer"]);
 });

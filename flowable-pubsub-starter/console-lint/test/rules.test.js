@@ -31,6 +31,7 @@ test("no diagnosis throws or prints a missing value, and every verdict occurs", 
     unseen.delete(VERDICTS.find((verdict) => verdict(facts)));
     const text = read([why, next, notes, deadlines, possibleCauses, otherProblems.map(({ fact }) => fact)]);
     assert.doesNotMatch(text, /undefined|false|NaN|\[object/);
+    assert.doesNotMatch(text, /book/, "not every process books");
   });
   assert.deepEqual([...unseen], []);
 });
@@ -76,6 +77,7 @@ test("each problem is the headline or is listed", () => {
     const needed = [...unfinished, ...facts.waiting.filter(({ optional }) => !optional)].map(({ channel }) => channel);
     const suspended = facts.instances.filter(({ status }) => status === "SUSPENDED");
     const problems = {
+      "stuck instance": facts.instances.filter(({ id }) => facts.withoutToken.includes(id)),
       "parked message": rows(({ state }) => state === "PARKED"),
       "failing message": rows(({ reason }) => reason === "PROCESS_FAILED"),
       "failed job": facts.failedJobs,

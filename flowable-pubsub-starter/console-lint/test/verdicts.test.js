@@ -34,6 +34,11 @@ const CASES = {
     advised: "removeToken",
     unless: { tokens: [blocked] },
   },
+  instanceWithoutToken: {
+    given: { withoutToken: ["i1"], waiting: [] },
+    headline: "Order has no token left in its process or in a sub-process, so it can't end.",
+    unless: { withoutToken: undefined },
+  },
   missedMessage: {
     given: {
       waiting: [],
@@ -175,6 +180,75 @@ for (const verdict of VERDICTS) {
   });
 }
 
+const givenFor = (name) => CASES[name].given;
+const missed = givenFor("missedMessage");
+const expired = message({ state: "PARKED" });
+const ambiguous = givenFor("secondAnswer");
+const atLookup = givenFor("overdueAtLookup").waiting[0];
+const JOBS = ["failedJob", "failedSend", "lateJob"];
+const BLOCKS = ["pausedChannel", "suspension", "nullKey"];
+const ARRIVALS = ["queuedMessage", "blockedToken", "deliveredElsewhere", "discardedMessage", "otherMessageThanOverdue"];
+
+/**
+ * For each reason in VERDICTS: the verdicts that go first, those that they go before, and facts to which both apply.
+ * The default is the facts of both cases together.
+ */
+const PRECEDENCE = [
+  [["surplusToken"], ["instanceWithoutToken", "missedMessage", "secondAnswer", "parkedMessage", "failingMessage"]],
+  [["surplusToken"], ["parkedCopy", ...JOBS, ...BLOCKS, ...ARRIVALS, "overdueMessage"]],
+  [["instanceWithoutToken"], ["missedMessage", "parkedMessage", "overdueMessage", "ordinaryWait"]],
+  [["missedMessage"], ["lateMessage", "parkedMessage"], { ...missed, ...ended, messages: [expired] }],
+  [["lateMessage"], ["parkedMessage", "withoutRunningInstance"], { ...ended, messages: [expired] }],
+  [["secondAnswer"], ["parkedMessage"], ambiguous],
+  [["secondAnswer"], ["parkedCopy"], { ...ambiguous, messages: [{ ...copy, reason: "AMBIGUOUS" }] }],
+  [["parkedMessage"], ["failingMessage"]],
+  [["parkedMessage", "failingMessage"], JOBS],
+  [["failedJob", "failedSend"], ["lateJob"]],
+  [JOBS, ["parkedCopy"]],
+  [
+    ["parkedMessage", "failingMessage", ...JOBS, "parkedCopy"],
+    [...BLOCKS, "queuedMessage", "overdueMessage"],
+  ],
+  [BLOCKS, ["queuedMessage", "overdueMessage", "ordinaryWait"]],
+  [["pausedChannel"], ["overdueAtLookup"], { pauses: [pause()], waiting: [atLookup] }],
+  [["suspension", "nullKey"], ["overdueAtLookup"]],
+  [["overdueAtLookup"], ["queuedMessage"], { waiting: [atLookup, wait()], messages: [message()] }],
+  [["overdueAtLookup"], ["otherMessageThanOverdue", "overdueMessage"]],
+  [["queuedMessage"], ARRIVALS.slice(1)],
+  [["blockedToken"], ["deliveredElsewhere", "discardedMessage"]],
+  [["deliveredElsewhere"], ["discardedMessage"]],
+  [["deliveredElsewhere", "discardedMessage"], ["otherMessageThanOverdue"]],
+  [ARRIVALS, ["overdueMessage", "ordinaryWait"]],
+  [["overdueMessage"], ["ordinaryWait"]],
+  [["ordinaryWait"], ["withoutRunningInstance"], { messages: [message({ event: "shipped" })] }],
+];
+
+function together(first, second) {
+  const joined = Object.entries(first).map(([name, items]) => [name, [...items, ...(second[name] ?? [])]]);
+  return { ...second, ...Object.fromEntries(joined) };
+}
+
+for (const [winners, losers, given] of PRECEDENCE) {
+  for (const winner of winners) {
+    test(`${winner} goes before ${losers.join(", ")}`, () => {
+      for (const loser of losers) {
+        const both = facts(given ?? together(givenFor(winner), givenFor(loser)));
+        const [first, ...others] = VERDICTS.filter((verdict) => verdict(both)).map(({ name }) => name);
+        assert.equal(first, winner);
+        assert.ok(others.includes(loser), `${loser} applies too`);
+      }
+    });
+  }
+}
+
+test("an instance without a token names its caller and the manual's entry, and gets no button", () => {
+  const instances = [instance(), instance({ id: "i2", name: "Payment", caller: "i1" })];
+  const { why, next, advised, actions, calm } = diagnose(facts({ instances, waiting: [], withoutToken: ["i2"] }));
+  assert.equal(read(why), "Payment has no token left in its process or in a sub-process, so it can't end.");
+  assert.equal(read(next), "Its caller Order waits for it. Follow “An instance has no token” in the manual.");
+  assert.deepEqual([advised, actions, calm], [undefined, [], false]);
+});
+
 test("a reader is told what entering needs, and gets only links", () => {
   const { next, advised, actions } = diagnose(facts({ waiting: [overdue], rights: READER }));
   assert.match(read(next), /needs a write role/);
@@ -204,4 +278,24 @@ test("two instances for one key are reported once", () => {
   assert.equal(possibleCauses.length, 1);
   assert.match(read(possibleCauses), /^2 instances of Order run for the key A-1\./);
   assert.equal(calm, false);
+});
+
+test("instances with one name are told apart by a part of their ids", () => {
+  const names = (...ids) => {
+    const { order } = facts({ instances: [...ids.map((id) => instance({ id })), instance({ name: "Audit" })] });
+    return ids.map((id) => read(order.link(id))).join(", ");
+  };
+  assert.equal(names("3fa2b1c4-a7"), "Order");
+  assert.equal(names("3fa2b1c4-a7", "3fa2b1c5-a7"), "Order #3fa2b1c4, Order #3fa2b1c5");
+  assert.equal(names("PRC-0194f3a2-11aa-70", "PRC-0194f3a2-11ab-70"), "Order #11aa, Order #11ab");
+  assert.equal(names("250", "2501"), "Order #250, Order #2501");
+  assert.equal(names("a-1", "a-2", "b-1"), "Order #a-1, Order #a-2, Order #b-1");
+  assert.equal(names("a", "a-2"), "Order #a, Order #a-2");
+});
+
+test("the headline says which of two instances still waits, and which got the message", () => {
+  const given = { instances: [instance(), instance({ id: "i2" })], entries: delivery(2, 11, "i2") };
+  const { why, notes } = diagnose(facts(given));
+  assert.match(read(why), /^Order #i1 waits for/);
+  assert.match(read(notes), /reached Order A-1 #i2 \(running\)/);
 });

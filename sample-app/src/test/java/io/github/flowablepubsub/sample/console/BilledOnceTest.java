@@ -143,11 +143,11 @@ class BilledOnceTest extends ConsoleFixture {
         orders.start("D-4", 7);
         soon().until(() -> orders.waiting("D-4").size() == 2);
         chooseReceiver("D-4");
-        assertThat(browser.textWith("delete a second process instance")).doesNotContain("Remove the other");
+        assertThat(browser.textWith("follow “Duplicate instances”")).doesNotContain("Remove the other");
         confirm("The message was delivered\\.");
 
-        assertThat(open("D-4", "was delivered to another receiver.*in Flowable"))
-                .doesNotContain("Remove this token", "you can enter");
+        assertThat(open("D-4", "was delivered to another receiver.*processed twice"))
+                .doesNotContain("Remove this token", "you can enter", "end it in Flowable");
         app.getBean(RuntimeService.class)
                 .deleteProcessInstance(orders.waiting("D-4").get(0).getProcessInstanceId(), "surplus");
         assertBilledOnceAndEnded("D-4");
@@ -167,7 +167,7 @@ class BilledOnceTest extends ConsoleFixture {
         confirm("The wait that this message was drafted for has ended");
         assertThat(instalments).containsExactly(1);
 
-        open("R-1", "has been overdue.*was delivered. It reached .*\\(running\\).*may book it twice");
+        open("R-1", "has been overdue.*was delivered. It reached .*\\(running\\).*processed twice");
         browser.click(By.xpath("//button[.='Enter the message auftragAbgeschlossen']"));
         preview(2);
         confirm("The message was entered");

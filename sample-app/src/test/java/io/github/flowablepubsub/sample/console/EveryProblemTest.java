@@ -208,7 +208,7 @@ class EveryProblemTest extends ConsoleFixture {
         runJobsUntilEnded(instance);
         assertThat(show("/" + resent, "a copy reached the right instance: discard this one"))
                 .doesNotContain(UNFINISHED);
-        assertThat(dialogOf("Discard")).doesNotContain("booked twice");
+        assertThat(dialogOf("Discard")).doesNotContain("processed twice");
         browser.type(By.name("why"), "booked\n");
         browser.textWith("The message was discarded");
 
@@ -512,7 +512,7 @@ class EveryProblemTest extends ConsoleFixture {
     }
 
     private static String deliveredWarning(long row) {
-        return "Row " + row + " was delivered. If this is the same event, it is booked twice.";
+        return "Row " + row + " was delivered. If this is the same event, it is processed twice.";
     }
 
     /** Opens an order's page, and checks the length of its advice. */

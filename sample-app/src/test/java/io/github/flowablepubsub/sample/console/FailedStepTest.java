@@ -28,7 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("extended")
 class FailedStepTest extends ConsoleFixture {
 
-    private static final String MIGRATE = "If you fix the model, also migrate its running instances";
+    private static final String MIGRATE = "If you fix the model, running instances keep the old version";
 
     private static final String MODEL =
             """

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.sample.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -8,12 +9,14 @@ import io.github.flowablepubsub.sample.Manual;
 import io.github.flowablepubsub.sample.browser.Accessibility;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,9 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
 
-/** Plays a restarted order and a parked payment on the manual's recipe for a deadline, and counts the bookings. */
+/** Follows the advice of an order's page on the manual's recipes, and counts the bookings. */
 @Tag("extended")
 class OrderFactsPageTest extends ConsoleFixture {
 
@@ -42,6 +46,12 @@ class OrderFactsPageTest extends ConsoleFixture {
             <sequenceFlow sourceRef="start" targetRef="awaitPayment"/>
             <sequenceFlow sourceRef="book" targetRef="ship"/>
             <userTask id="ship" name="Ship"/>
+            """;
+
+    private static final String CALL =
+            """
+            <sequenceFlow sourceRef="start" targetRef="call"/>
+            <callActivity id="call" calledElement="order" flowable:inheritVariables="true"/>
             """;
 
     private static final String THREE_LABELS =
@@ -74,8 +84,12 @@ class OrderFactsPageTest extends ConsoleFixture {
     /** The recipe's bean. */
     public static class Billing {
         final List<String> calls = new ArrayList<>();
+        boolean unavailable;
 
         public void book(String reference, long amount) {
+            if (unavailable) {
+                throw new IllegalStateException("Billing is unavailable");
+            }
             calls.add("book " + amount);
         }
 
@@ -101,9 +115,14 @@ class OrderFactsPageTest extends ConsoleFixture {
         List.of("plain", "deduplicated")
                 .forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
         String recipe = Manual.snippet("recipes.md", "file: deadline.bpmn");
+        String instalments = "<sequenceFlow sourceRef='start' targetRef='awaitPayment'/>"
+                + Manual.snippet("recipes.md", "file: instalments.bpmn");
         app.getBean(RepositoryService.class)
                 .createDeployment()
                 .addString("order.bpmn20.xml", MODEL.formatted("order", recipe + AROUND_RECIPE))
+                .addString("instalments.bpmn20.xml", MODEL.formatted("instalments", instalments))
+                .addString(
+                        "checkout.bpmn20.xml", MODEL.formatted("checkout", CALL).replace("Order", "Checkout"))
                 .addString("labels.bpmn20.xml", MODEL.formatted("labels", THREE_LABELS))
                 .addString(
                         "untracked.bpmn20.xml",
@@ -139,22 +158,162 @@ class OrderFactsPageTest extends ConsoleFixture {
 
         String text = show("/search?q=" + order, "has been overdue");
 
-        String reached = "was delivered. It reached Order " + order + " (cancelled).";
+        String name = "Order " + order + idSuffix(first);
+        String reached = "was delivered. It reached " + name + " (cancelled).";
         assertThat(texts("main .main")).as("filled buttons").isEmpty();
-        assertThat(text).contains(reached).doesNotContain("you can enter");
-        assertThat(texts(".diagnosis a[href*='" + first + "']")).containsExactly("Order " + order);
-        boolean finished = text.contains("The step “Book” finished");
+        assertThat(text).contains(reached, "“An order was restarted”").doesNotContain("you can enter", "in Flowable");
+        assertThat(texts(".diagnosis a[href*='" + first + "']")).containsExactly(name);
+        boolean finished = bookedAfterLastDelivery();
         assertThat(finished).isEqualTo(booked);
         browser.wholePictures("facts-restarted");
         for (String place : List.of(".diagnosis", "table")) {
             browser.click(By.cssSelector(place + " button"));
             browser.textWith("Reason, for the audit trail");
-            assertThat(texts("dialog .notice")).singleElement().asString().contains(reached, "may book it twice");
+            assertThat(texts("dialog .notice")).singleElement().asString().contains(reached, "processed twice");
             press("Cancel");
         }
 
         moveOn(runtime, second, finished ? "ship" : "book");
         finish(second);
+        assertThat(billing.calls).containsExactly("book 100");
+    }
+
+    /** Follows the same entry. The timeline also has the finished step of the first instalment. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartedOrderBooksEachInstalmentOnce(boolean booked) throws IOException {
+        String order = "I-" + booked;
+        String first = begin("instalments", order);
+        runtime.setVariable(first, "due", 120L);
+        publish("plain", body(order, "30"), MessageState.DONE);
+        runJobs(first);
+        publish("plain", body(order, "70"), MessageState.DONE);
+        if (booked) {
+            runJobs(first);
+        } else {
+            failBooking(first);
+        }
+        Map<String, Object> variables = runtime.getVariables(first);
+        runtime.deleteProcessInstance(first, "support");
+        String second = begin("instalments", order);
+
+        assertThat(show("/search?q=" + order, "“An order was restarted”")).containsIgnoringCase("“Book” finished");
+        runtime.createChangeActivityStateBuilder()
+                .processInstanceId(second)
+                .moveActivityIdTo("awaitPayment", bookedAfterLastDelivery() ? "awaitPayment" : "book")
+                .processVariables(variables)
+                .changeState();
+        runJobs(second);
+        publish("plain", body(order, "20"), MessageState.DONE);
+        runJobs(second);
+
+        show("/search?q=" + second, "Order" + idSuffix(second) + " ended at");
+        assertThat(billing.calls).containsExactly("book 30", "book 70", "book 20");
+    }
+
+    /** Follows "Duplicate instances" in docs/console.md. */
+    @Test
+    void ofTwoInstancesWithOneNameTheUnpaidOneIsDeleted() throws IOException {
+        String paid = begin("order", "D-1");
+        String unpaid = begin("order", "D-1");
+        show("/" + publish("plain", body("D-1", "100"), MessageState.PARKED), "Waiting receivers");
+        browser.wholePictures("facts-twins-message");
+        browser.click(By.xpath("//li[contains(., 'D-1" + idSuffix(paid) + "')]//button"));
+        browser.textWith("follow “Duplicate instances”");
+        browser.wholePictures("facts-twins-dialog");
+        press("Deliver");
+        browser.textWith("The message was delivered");
+        runJobs(paid);
+
+        String text = show("/search?q=D-1", "2 instances of Order.*“Duplicate instances”");
+
+        browser.wholePictures("facts-twins");
+        assertThat(text).doesNotContainPattern("(?<!instances of )Order(?!( D-1)? #)");
+        assertThat(texts(".timeline li")).anyMatch(entry -> entry.endsWith("finished in Order" + idSuffix(paid)));
+        String waiting = texts(".diagnosis .title a").get(0);
+        assertThat(texts("[aria-label=Instances] tbody tr"))
+                .filteredOn(row -> row.contains(waiting))
+                .singleElement()
+                .asString()
+                .endsWith(unpaid);
+        runtime.deleteProcessInstance(unpaid, "started twice");
+        finish(paid);
+        assertThat(billing.calls).containsExactly("book 100");
+    }
+
+    /** Follows "Null keys at run time" in docs/model-check.md. */
+    @Test
+    void anOrderWithANullKeyIsBookedOnce() throws IOException {
+        String instance = runtime.startProcessInstanceByKey("order", "N-1", Collections.singletonMap("orderId", null))
+                .getId();
+        long row = publish("plain", body("N-1", "100"), MessageState.WAITING);
+        show("/search?q=N-1", "“Null keys at run time”");
+
+        runtime.setVariable(instance, "orderId", "N-1");
+        show("/" + row, "“Null keys at run time”");
+        browser.wholePictures("facts-null-key");
+        runtime.createChangeActivityStateBuilder()
+                .processInstanceId(instance)
+                .moveActivityIdTo("awaitPayment", "awaitPayment")
+                .changeState();
+
+        soon().until(() -> jobs.createJobQuery().processInstanceId(instance).count() == 1);
+        finish(instance);
+        assertThat(billing.calls).containsExactly("book 100");
+    }
+
+    @Test
+    void aSuspendedOrderWithAFailedStepIsBookedOnce() throws IOException {
+        String instance = begin("order", "U-1");
+        publish("plain", body("U-1", "100"), MessageState.DONE);
+        failBooking(instance);
+        runtime.suspendProcessInstanceById(instance);
+        show("/search?q=U-1", "activate the instance in Flowable.*“Migrated instances”");
+        browser.wholePictures("facts-suspended");
+
+        runtime.activateProcessInstanceById(instance);
+        // The async executor is off, so the test skips the job's backoff.
+        jobs.createTimerJobQuery()
+                .processInstanceId(instance)
+                .list()
+                .forEach(job -> jobs.moveTimerToExecutableJob(job.getId()));
+
+        finish(instance);
+        assertThat(billing.calls).containsExactly("book 100");
+    }
+
+    /** Follows "An instance has no token" in docs/troubleshooting.md. */
+    @Test
+    void anInstanceWithoutATokenIsReportedOnItsPageAndItsCallers() throws IOException {
+        String caller = begin("checkout", "W-1");
+        String called = runtime.createProcessInstanceQuery()
+                .superProcessInstanceId(caller)
+                .singleResult()
+                .getId();
+        publish("plain", body("W-1", "100"), MessageState.DONE);
+        runJobs(called);
+        jobs.executeCommand(context -> {
+            var executions = CommandContextUtil.getExecutionEntityManager(context);
+            executions.deleteChildExecutions(executions.findById(called), null, false);
+            return null;
+        });
+
+        for (String search : List.of(called, caller, "W-1")) {
+            show("/search?q=" + search, "Timeline");
+            assertThat(texts(".diagnosis.problem"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("Order has no token")
+                    .endsWith("Its caller Checkout waits for it. Follow “An instance has no token” in the manual.");
+        }
+        browser.wholePictures("facts-no-token");
+        jobs.executeCommand(context -> {
+            var instance = CommandContextUtil.getExecutionEntityManager(context).findById(called);
+            CommandContextUtil.getAgenda(context).planEndExecutionOperation(instance);
+            return null;
+        });
+
+        assertThat(show("/search?q=W-1", "Checkout ended at")).doesNotContain("no token");
         assertThat(billing.calls).containsExactly("book 100");
     }
 
@@ -175,7 +334,8 @@ class OrderFactsPageTest extends ConsoleFixture {
         Accessibility.check(browser);
         browser.wholePictures("facts-parked");
         browser.click(By.cssSelector(".diagnosis .main"));
-        browser.textWith(timer + ".*Delivery attempts");
+        browser.textWith(timer + ".*Timeline.*Delivery attempts");
+        assertThat(texts("main h3, main figcaption")).startsWith("Attributes", "Body", "Order");
         browser.wholePictures("facts-parked-message");
         previewEdit(body("T-1", "30"));
         browser.textWith("Matches T-1");
@@ -235,10 +395,27 @@ class OrderFactsPageTest extends ConsoleFixture {
         show("/search?q=V-1", "Variables");
 
         assertThat(String.join("\n", texts(".variables summary")))
-                .matches("Order, cancelled, started at .+\nOrder, running, started at .+");
+                .matches("Order #\\w+, cancelled, started at .+\nOrder #\\w+, running, started at .+");
         browser.click(By.xpath("//summary[contains(., 'running')]"));
         assertThat(browser.textWith("Loaded at")).contains("{\n  \"id\": 9223372036854775807\n}");
         browser.wholePictures("facts-variables");
+    }
+
+    /** Flowable's own ids differ in their first part. */
+    private static String idSuffix(String instance) {
+        return " #" + instance.substring(0, instance.indexOf('-'));
+    }
+
+    private boolean bookedAfterLastDelivery() {
+        String timeline = String.join(" ", texts(".timeline li"));
+        return timeline.substring(timeline.lastIndexOf("paymentReceived triggered"))
+                .matches("(?i).*“Book” finished.*");
+    }
+
+    private void failBooking(String instance) {
+        billing.unavailable = true;
+        assertThatThrownBy(() -> runJobs(instance)).hasRootCauseMessage("Billing is unavailable");
+        billing.unavailable = false;
     }
 
     private static void moveOn(RuntimeService runtimeService, String instanceId, String nextStep) {
@@ -284,7 +461,8 @@ class OrderFactsPageTest extends ConsoleFixture {
                 .processInstanceId(instance)
                 .singleResult()
                 .getId());
-        assertThat(show("/search?q=" + instance, "Order ended at")).containsOnlyOnce("The step “Book” finished");
+        assertThat(show("/search?q=" + instance, "Order( #\\w+)? ended at"))
+                .containsOnlyOnce("The step “Book” finished");
     }
 
     private static String body(String order, String amount) {

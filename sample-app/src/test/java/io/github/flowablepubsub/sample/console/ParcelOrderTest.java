@@ -234,6 +234,19 @@ class ParcelOrderTest extends ConsoleFixture {
     }
 
     @Test
+    void theOrderPageNamesATimerThatEndsTheWaitBeforeItIsOverdue() throws IOException {
+        String instance = place("SO-11");
+        database.update(
+                "update ACT_RU_TIMER_JOB set DUEDATE_ = dateadd(hour, 12, CREATE_TIME_) where PROCESS_INSTANCE_ID_ = ?",
+                instance);
+
+        assertThat(verdict("SO-11"))
+                .contains("The timer “Payment deadline” ends this wait at")
+                .doesNotContain("overdue");
+        browser.wholePictures("order-timer");
+    }
+
+    @Test
     void thePageOfAnOverdueOrderSaysFirstThatTheAwaitedMessageIsParked() throws IOException {
         String instance = place("SO-20");
         pay("SO-20", MessageState.DONE);

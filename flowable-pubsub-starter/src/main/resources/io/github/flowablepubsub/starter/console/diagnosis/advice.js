@@ -3,7 +3,11 @@ import { rowLink } from "../text/links.js";
 import { isFailing } from "./messages.js";
 
 /** Part of the advice for each failed step. */
-export const MIGRATE = "If you fix the model, also migrate its running instances: they keep the old version.";
+export const MIGRATE =
+  "If you fix the model, running instances keep the old version. " +
+  "Before you migrate them, read “Migrated instances” in the manual.";
+
+export const FIX_NULL_KEY = "Follow “Null keys at run time” in the manual.";
 
 export const NO_UNDO = "The console can't undo a discard.";
 export const RESEND_IS_DROPPED = "A resend with the same deduplication key is dropped.";

@@ -1,6 +1,7 @@
 /** The verdicts on an order that no message can reach: through a pause, a suspension or a null key. */
 import { nameOf } from "../text/names.js";
 import { phrase } from "../text/phrases.js";
+import { FIX_NULL_KEY } from "./advice.js";
 import { aboutMessage } from "./message-verdicts.js";
 import { mayBring, unfinishedMessages } from "./messages.js";
 
@@ -87,7 +88,7 @@ export function nullKey({ waiting }) {
   return (
     wait && {
       why: `No message ${wait.event} can match, because the instance waits with a null key.`,
-      next: "Set the variable, and restart the activity in Flowable.",
+      next: FIX_NULL_KEY,
     }
   );
 }

@@ -16,6 +16,20 @@ export function describeTimer({ activity, name = activity, due }) {
  * @param {Facts} facts
  */
 export function findDeadlines(facts) {
+  return describeTimers(heldUpWaits(facts), facts);
+}
+
+/**
+ * The timer that ends a wait, for a headline. Nothing if findDeadlines names it.
+ * @param {Wait} wait
+ * @param {Facts} facts
+ */
+export function timerInHeadline(wait, facts) {
+  return !heldUpWaits(facts).includes(wait) && [describeTimers([wait], facts), " "];
+}
+
+/** @param {Facts} facts */
+function heldUpWaits(facts) {
   const { waiting, strays, blockingPauses } = facts;
   const paused = blockingPauses.map(({ pause }) => pause.channel);
   const heldUp = unfinishedMessages(facts).filter(
@@ -25,8 +39,7 @@ export function findDeadlines(facts) {
   const channels = [...paused, ...strays.keyless.map(({ filter }) => filter.channel)];
   /** @param {Wait} wait */
   const mayBeHeldUp = (wait) => !wait.optional && channels.some((channel) => !channel || mayBring(channel, wait));
-  const waits = waiting.filter((wait) => heldUp.some((message) => fits(message, wait)) || mayBeHeldUp(wait));
-  return describeTimers(waits, facts);
+  return waiting.filter((wait) => heldUp.some((message) => fits(message, wait)) || mayBeHeldUp(wait));
 }
 
 /**
@@ -49,9 +62,17 @@ function describeTimers(waits, { instances, waiting }) {
   const sentences = waits
     .flatMap((wait) => (wait.endingTimer ? { wait, timer: wait.endingTimer } : []))
     .toSorted((a, b) => Date.parse(a.timer.due) - Date.parse(b.timer.due))
-    .map(({ wait, timer }) => [
-      waiting.length > 1 && phrase`At “${order.activity(wait.instance, wait.activity ?? "")}”${ownKey(wait, order)}: `,
-      describeTimer(timer),
-    ]);
+    .map(({ wait, timer }) => [waiting.length > 1 && introduce(wait, order), describeTimer(timer)]);
   return distinct(sentences).slice(0, MAX_DEADLINES);
+}
+
+/**
+ * Says which of several waits a sentence is about.
+ * @param {Wait} wait
+ * @param {Order} order
+ */
+function introduce(wait, order) {
+  const { instance, activity = "" } = wait;
+  const owner = order.idSuffix(instance) && [" in ", order.link(instance)];
+  return phrase`At “${order.activity(instance, activity)}”${ownKey(wait, order)}${owner}: `;
 }

@@ -20,9 +20,8 @@ export function assessDelivery({ candidates = [] }, receiver, tokens, rights) {
       phrase`A token that stays keeps the instance from ending. Its timers still fire, and a further message would run
         the following steps again. ${whyNot}`,
     candidates.some((other) => other.receiver !== receiver && !own?.twins.includes(other.receiver)) &&
-      phrase`Other receivers keep waiting, and a further message would trigger them. If one is surplus, end it in
-        Flowable: delete a second process instance, terminate a second case or plan item, or change the instance's
-        state.`,
+      phrase`Other receivers keep waiting, and a further message would trigger them. If a process was started twice,
+        follow “Duplicate instances” in the manual.`,
   ];
   return {
     twins: twins.length,

@@ -3,7 +3,7 @@ import { distinct } from "../text/phrases.js";
 import { isAllowed } from "./advice.js";
 import { findBlockingPauses, nullKey, pausedChannel, suspension } from "./blocked-verdicts.js";
 import { findDeadlines } from "./deadlines.js";
-import { applyEntryRule, nameInboxMessages } from "./entering.js";
+import { applyEntryRule, nameInboxMessages, SECOND_MESSAGE_RISK } from "./entering.js";
 import { failedJob, failedSend, lateJob } from "./job-verdicts.js";
 import {
   deliveredElsewhere,
@@ -18,8 +18,8 @@ import {
 import { orderOf } from "./order.js";
 import { findOtherProblems } from "./other-problems.js";
 import { findPossibleCauses } from "./possible-causes.js";
-import { describeReceivers } from "./receivers.js";
-import { blockedToken, secondAnswer, surplusToken } from "./token-verdicts.js";
+import { describeReceivers, reachedCancelled } from "./receivers.js";
+import { blockedToken, instanceWithoutToken, secondAnswer, surplusToken } from "./token-verdicts.js";
 import {
   ordinaryWait,
   otherMessageThanOverdue,
@@ -27,6 +27,8 @@ import {
   overdueMessage,
   withoutRunningInstance,
 } from "./wait-verdicts.js";
+
+const RESTARTED = "If a new instance replaces the cancelled one, follow “An order was restarted” in the manual.";
 
 /**
  * The first verdict that applies is the headline.
@@ -36,12 +38,17 @@ export const VERDICTS = [
   // Any message that reaches a surplus token runs the following steps again, so the token must go first.
   surplusToken,
 
-  // These messages may be parked, but the usual advice to repair and retry them would be wrong.
+  // The order never reaches its next waits, which explains why their messages find no receiver.
+  instanceWithoutToken,
+
+  // These messages may be parked, but the usual advice to repair and retry them would be wrong. A missed message of an
+  // ended order also looks late, although the order needed it.
   missedMessage,
   lateMessage,
   secondAnswer,
 
-  // Something has failed, or does not run.
+  // Something has failed, or does not run. Messages go first, because a timer may end their wait, and a parked one is
+  // not retried by itself. A late job may only be slow.
   parkedMessage,
   failingMessage,
   failedJob,
@@ -60,6 +67,8 @@ export const VERDICTS = [
   overdueAtLookup,
 
   // The message has arrived, or may have. The advice of overdueMessage, to enter it, would book it twice.
+  // A queued message may still end the wait. A double token explains why a message went elsewhere, and a delivered
+  // message makes it wrong to restore a discarded one. The last verdict is only a guess.
   queuedMessage,
   blockedToken,
   deliveredElsewhere,
@@ -122,15 +131,23 @@ export function diagnose(facts) {
 
 /**
  * Names the messages that the verdict's message, or an awaited one, may repeat, with the instances that got them.
+ * One warning follows them all, unless the verdict has its own.
  * @param {Verdict} verdict
  * @param {Facts} facts
  */
 function notesOn(verdict, facts) {
   const { about, delivered = [] } = verdict;
   const copies = [...delivered, ...(facts.messages.find(({ id }) => id === about)?.deliveredCopies ?? [])];
-  const awaited = nameInboxMessages(verdict, facts).filter(({ row }) => !copies.includes(row));
+  const awaited = nameInboxMessages(verdict, facts);
+  const further = awaited.filter(({ row }) => !copies.includes(row));
+  const rows = [...delivered, ...awaited.map(({ row }) => row)];
+  const advice = [
+    delivered.length === 0 && further.some(({ needsWarning }) => needsWarning) && SECOND_MESSAGE_RISK,
+    rows.some((row) => reachedCancelled(row, facts.timelines)) && RESTARTED,
+  ];
   return distinct([
     ...copies.map((row) => describeReceivers(`The delivered message, row ${row},`, row, facts.timelines)),
-    ...awaited.map(({ text }) => text),
+    ...further.map(({ text }) => text),
+    advice.filter(Boolean).join(" "),
   ]).filter(Boolean);
 }

@@ -8,13 +8,14 @@ import { isDelivered, isUnfinished } from "./messages.js";
 import { describeReceivers } from "./receivers.js";
 
 const MAX_NOTES = 3;
-const RISK = phrase` Another message for the same event may book it twice, so check its timeline and your own systems
-  for the booking.`;
+export const SECOND_MESSAGE_RISK =
+  "With another message, the same event may be processed twice. Check the timeline and your own systems first.";
 const NEEDS_ROLE = "Entering it here needs a write role and flowable.pubsub.admin.show-payload.";
 
 /**
  * If the inbox has any message with a wait's event and key, entering is never recommended: that message may have been
  * booked, even by an instance that is gone. Entering stays possible, because the next instalment may really be missing.
+ * The rule can't see a message that retention has removed.
  * @param {Verdict} verdict
  * @param {Rights} rights
  * @returns {Verdict}
@@ -65,11 +66,11 @@ function noteOn(message, wait, { entries, timelines, order }) {
     (each) => each.kind === "DELIVERED" && each.row === row && each.instance === wait.instance,
   );
   // An instance that has got one instalment, and waits for the next, is healthy.
-  const risk = isDelivered(message) &&
-    (wait.overdue || !isOwn) && [RISK, " If this wait is surplus, end it in Flowable."];
+  const needsWarning = isDelivered(message) && (wait.overdue || !isOwn);
   return {
     row,
-    text: phrase`A ${nameOf(wait, order)} ${describe(message, timelines)}${risk} ${rowLink(row, `Open row ${row}`)}`,
+    needsWarning,
+    text: phrase`A ${nameOf(wait, order)} ${describe(message, timelines)} ${rowLink(row, `Open row ${row}`)}`,
   };
 }
 
@@ -81,7 +82,7 @@ function noteOn(message, wait, { entries, timelines, order }) {
 export function entryWarnings(messages, timelines) {
   return oneOfEachState(messages).map((message) => [
     phrase`A message with this event and key ${describe(message, timelines)}`,
-    isDelivered(message) && RISK,
+    isDelivered(message) && ` ${SECOND_MESSAGE_RISK}`,
     isUnfinished(message) && !messages.some(isDelivered) && " Have it delivered, or discard it first.",
     [" ", rowLink(message.row, "Open it")],
   ]);

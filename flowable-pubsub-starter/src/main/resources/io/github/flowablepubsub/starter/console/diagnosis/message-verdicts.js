@@ -1,4 +1,7 @@
-/** The verdicts on an order whose message has arrived, but has not reached it. */
+/**
+ * The verdicts on an order whose message has arrived, but has not reached it. None offers to enter the message, which
+ * would be a second copy.
+ */
 import { rowLink } from "../text/links.js";
 import { channelName, nameOf, placeOf } from "../text/names.js";
 import { count, phrase, sentence, time } from "../text/phrases.js";
@@ -189,10 +192,12 @@ export function deliveredElsewhere({ waiting, entries, order }) {
   if (!arrival) {
     return undefined;
   }
+  const { wait } = arrival;
+  const subject = order.idSuffix(wait.instance) ? order.link(wait.instance) : "This instance";
   return {
-    why: phrase`This instance waits for the ${nameOf(arrival.wait, order)}, but one was delivered to another receiver.`,
-    next: phrase`It was received at ${time(arrival.at)}, after the wait began. Entering it again may book it twice.
-      If this wait is surplus, end it in Flowable.`,
+    why: phrase`${subject} waits for the ${nameOf(wait, order)}, but one was delivered to another receiver.`,
+    next: phrase`It was received at ${time(arrival.at)}, after the wait began.
+      If you enter it again, the event may be processed twice.`,
     delivered: [arrival.row],
     actions: [rowLink(arrival.row)],
   };

@@ -1,5 +1,6 @@
 /** The instances of an order: their keys, callers and names. */
 import { orderLink } from "../text/links.js";
+import { idSuffix } from "../text/names.js";
 import { phrase, storedKey } from "../text/phrases.js";
 
 /**
@@ -23,10 +24,12 @@ export function orderOf(instances) {
     instance: (id) => byId.get(id),
     keyOf,
     callerOf,
+    idSuffix: (id) => idSuffix(id, instances),
     link(id) {
       const name = byId.get(id)?.name;
       const own = keyOf(id);
-      return orderLink(id, name && own && own !== key ? phrase`${name} ${storedKey(own)}` : name);
+      const otherKey = own && own !== key && [" ", storedKey(own)];
+      return orderLink(id, name && phrase`${name}${otherKey}${idSuffix(id, instances)}`);
     },
     activity(id, activity) {
       const names = byId.get(id)?.activityNames ?? {};

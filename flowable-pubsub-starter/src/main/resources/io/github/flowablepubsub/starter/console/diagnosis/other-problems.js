@@ -1,4 +1,4 @@
-/** The problems of an order besides its headline. Each is a plain fact: only the headline gives advice. */
+/** The problems of an order besides its headline. Each is a plain fact, without advice. */
 import { reasonLabel } from "../text/labels.js";
 import { link, rowLink } from "../text/links.js";
 import { describeUnfinished, nameOf } from "../text/names.js";
@@ -12,6 +12,7 @@ const MAX_PER_KIND = 5;
 
 /** @type {Record<string, (facts: Facts) => OtherProblem[]>} */
 const KINDS = {
+  "stuck instance": instancesWithoutToken,
   "parked message": parkedMessages,
   "failing message": failingMessages,
   "failed job": failedJobs,
@@ -42,6 +43,14 @@ export function findOtherProblems(facts, headline) {
  */
 function aboutRow(row, fact) {
   return { about: row, fact, link: rowLink(row, `Open row ${row}`) };
+}
+
+/** @param {Facts} facts */
+function instancesWithoutToken({ withoutToken = [], order }) {
+  return withoutToken.map((id) => ({
+    about: order.instance(id),
+    fact: phrase`${order.link(id)} has no token left in its process or in a sub-process.`,
+  }));
 }
 
 /** @param {Facts} facts */

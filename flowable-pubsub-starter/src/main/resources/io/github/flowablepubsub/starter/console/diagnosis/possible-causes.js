@@ -33,7 +33,7 @@ function twinInstances(instances, order) {
       return [];
     }
     const fact = phrase`${count(same.length)} instances of ${root.name} run for the key ${storedKey(keyOf(root))}.`;
-    return [phrase`${bold(fact)} If that is not intended, cancel all but one in Flowable.`];
+    return [phrase`${bold(fact)} If that is not intended, follow “Duplicate instances” in the manual.`];
   });
 }
 

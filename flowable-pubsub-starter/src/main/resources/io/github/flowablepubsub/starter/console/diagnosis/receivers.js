@@ -1,7 +1,7 @@
 /** What has become of the instances that a delivered message has reached. */
 import { statusLabel } from "../text/labels.js";
 import { orderLink } from "../text/links.js";
-import { describeUnfinished, placeOf } from "../text/names.js";
+import { describeUnfinished, idSuffix, placeOf } from "../text/names.js";
 import { phrase, storedKey } from "../text/phrases.js";
 
 /** The inbox records no more receivers of a message. */
@@ -15,11 +15,31 @@ const MAX_RECEIVERS = 20;
  * @returns {Phrase}
  */
 export function describeReceivers(subject, row, timelines) {
+  const { ids, instances } = receiversOf(row, timelines);
+  return ids.size > 0 && phrase`${subject} reached ${listReceivers([...ids], instances)}.`;
+}
+
+/**
+ * Whether a message has reached an instance that has been cancelled since.
+ * @param {number} row
+ * @param {Timelines} timelines
+ */
+export function reachedCancelled(row, timelines) {
+  const { ids, instances } = receiversOf(row, timelines);
+  return instances.some(({ id, status }) => ids.has(id) && status === "CANCELLED");
+}
+
+/**
+ * The ids of a message's receivers, and all instances of its timeline.
+ * @param {number} row
+ * @param {Timelines} timelines
+ */
+function receiversOf(row, timelines) {
   const { entries = [], instances = [] } = timelines.find((timeline) => hasRow(timeline, row)) ?? {};
   const ids = new Set(
     entries.flatMap((entry) => (entry.kind === "DELIVERED" && entry.row === row ? entry.instance : [])),
   );
-  return ids.size > 0 && phrase`${subject} reached ${listReceivers([...ids], instances)}.`;
+  return { ids, instances };
 }
 
 /**
@@ -67,7 +87,7 @@ function receiverOf(id, instances) {
     return { name: id, status: "status not known" };
   }
   const key = storedKey(known.businessKey ?? known.correlationKey ?? id);
-  return { name: phrase`${known.name} ${key}`, status: statusLabel(known).toLowerCase() };
+  return { name: phrase`${known.name} ${key}${idSuffix(id, instances)}`, status: statusLabel(known).toLowerCase() };
 }
 
 /**

@@ -1,4 +1,4 @@
-/** The verdicts on an order with a double token. */
+/** The verdicts on an order with a double token, or without any token. */
 import { rowLink } from "../text/links.js";
 import { nameOf, tokenPlace } from "../text/names.js";
 import { phrase, time } from "../text/phrases.js";
@@ -88,8 +88,28 @@ export function secondAnswer({ messages, entries, order }) {
     about: message.id,
     delivered: [overtaker.row],
     why: phrase`The ${nameOf(message, order)} is parked, and another with its key has been delivered since.`,
-    next: "If both report the same event, discard this one: delivering it would book the event twice.",
+    next: "If both report the same event, discard this one, or the event may be processed twice.",
     advised: !message.candidates?.length && { kind: "discard", message },
     actions: [rowLink(message.id), otherLink(message)],
+  };
+}
+
+/**
+ * A process or sub-process that runs without a token, as after its last two branches have ended at the same time.
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
+ */
+export function instanceWithoutToken({ withoutToken: [id] = [], order }) {
+  if (!id) {
+    return undefined;
+  }
+  const caller = order.callerOf(id);
+  return {
+    about: order.instance(id),
+    why: phrase`${order.link(id)} has no token left in its process or in a sub-process, so it can't end.`,
+    next: [
+      caller && phrase`Its caller ${order.link(caller.id)} waits for it. `,
+      "Follow “An instance has no token” in the manual.",
+    ],
   };
 }

@@ -2,6 +2,7 @@
 import { link, rowLink } from "../text/links.js";
 import { awaited, nameOf, placeOf } from "../text/names.js";
 import { distinct, phrase, sentence, time } from "../text/phrases.js";
+import { timerInHeadline } from "./deadlines.js";
 import { describeDue, describePending } from "./job-verdicts.js";
 import { aboutMessage, discardedMessage } from "./message-verdicts.js";
 import { fits } from "./messages.js";
@@ -110,7 +111,8 @@ function describeOverdue(wait, order) {
  * @param {Facts} facts
  * @returns {Verdict | undefined}
  */
-export function ordinaryWait({ instances, entries, waiting, unsent, pendingJobs, messages, order }) {
+export function ordinaryWait(facts) {
+  const { instances, entries, waiting, unsent, pendingJobs, messages, order } = facts;
   const running = instances.filter(({ ended }) => !ended);
   if (running.length === 0) {
     return undefined;
@@ -138,10 +140,13 @@ export function ordinaryWait({ instances, entries, waiting, unsent, pendingJobs,
     ...[...expected, ...unsent].map((wait) => wait.since),
     ...entries.filter(({ kind }) => kind === "REACHED").map(({ at }) => at),
   ]);
-  const deadline = earliest(expected.map(({ expectedBy }) => expectedBy));
+  const deadline = earliest(expected.flatMap(({ endingTimer, expectedBy }) => [endingTimer?.due, expectedBy]));
+  const endedByTimer = deadline && expected.find(({ endingTimer }) => endingTimer?.due === deadline);
+  const overdue = deadline && !endedByTimer && [", and becomes overdue at ", time(deadline)];
   const [message] = messages;
   const next = [
-    since && ["It has waited since ", time(since), deadline && [", and becomes overdue at ", time(deadline)], ". "],
+    since && ["It has waited since ", time(since), overdue, ". "],
+    endedByTimer && timerInHeadline(endedByTimer, facts),
     !deadline && expected.length > 0 && "No deadline is set for the message. ",
     own.some(({ kind }) => kind === "USER_TASK") && "It continues when somebody completes the task. ",
     pendingJobs.length > 0 && phrase`${describeDue(pendingJobs[0])} ${describePending(pendingJobs[0])} `,

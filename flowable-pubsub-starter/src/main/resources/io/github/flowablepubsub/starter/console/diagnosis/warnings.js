@@ -11,7 +11,7 @@ const MAX_RECEIVERS = 10;
  * @param {MessageDetails} message
  */
 export function retryWarnings(message) {
-  const consequence = "If both report the same event, cancel and keep one, or the event may be booked twice.";
+  const consequence = "If both report the same event, cancel and keep one, or the event may be processed twice.";
   return [...deliveredWarnings(message), ...rivalWarnings(message, consequence)];
 }
 
@@ -26,7 +26,7 @@ export function discardWarnings(message) {
  */
 export function deliveredWarnings({ deliveredCopies, timelines = [] }) {
   return deliveredCopies.map((row) => [
-    phrase`${rowLink(row, `Row ${row}`)} was delivered. If this is the same event, it is booked twice.`,
+    phrase`${rowLink(row, `Row ${row}`)} was delivered. If this is the same event, it is processed twice.`,
     describeReceivers(` Row ${row}`, row, timelines),
   ]);
 }

@@ -36,20 +36,28 @@ export async function loadDiagram(instance, timeline, order) {
   const caller = order.callerOf(instance.id);
   const key = order.keyOf(instance.id) ?? instance.id;
   const status = instance.status !== "RUNNING" && ` (${statusLabel(instance).toLowerCase()})`;
+  const name = instance.name + order.idSuffix(instance.id);
   const caption = el(
     "figcaption",
     {},
-    el("b", {}, instance.name),
+    el("b", {}, name),
     status,
     key !== order.key && ` ${keyText(key)}`,
     caller && [", called by ", order.link(caller.id)],
   );
   const calls = progress.calls.map((call) =>
-    el("span", {}, "Called at ", el("b", {}, nameOf(call.activity)), ": ", orderLink(call.instance, call.process)),
+    el(
+      "span",
+      {},
+      "Called at ",
+      el("b", {}, nameOf(call.activity)),
+      ": ",
+      orderLink(call.instance, call.process + order.idSuffix(call.instance)),
+    ),
   );
   const body = el("div", { class: "body" });
   if (progress.bpmn) {
-    draw(body, progress, instance.name, nameOf);
+    draw(body, progress, name, nameOf);
   } else {
     body.append(...nodes(showAsText("The model has no diagram layout (BPMN DI).", progress, nameOf)));
   }

@@ -1,4 +1,4 @@
-/** The page of one message: cause, next step and buttons; then diagram, timeline and content. */
+/** The page of one message: cause, next step and buttons; then content, diagram and timeline. */
 import { changeMessage } from "../actions/change-message.js";
 import { deliverTo } from "../actions/deliver.js";
 import { editMessage } from "../actions/edit.js";
@@ -17,6 +17,7 @@ import { orderOf } from "../diagnosis/order.js";
 import { describeReceivers } from "../diagnosis/receivers.js";
 import { showOrder } from "../order/sections.js";
 import { orderLink, query, rowLink } from "../text/links.js";
+import { idSuffix } from "../text/names.js";
 import { sentence, time } from "../text/phrases.js";
 import { showChoices, showCopies } from "./copies.js";
 import { showBody, showFacts } from "./details.js";
@@ -113,10 +114,10 @@ function showMessage(message, timeline, order) {
     ),
     showCandidates(message),
     loadSimilar(message),
+    showBody(message),
     order,
     el("h3", {}, "Details"),
     showFacts(message),
-    showBody(message),
   ];
 }
 
@@ -200,31 +201,31 @@ function showButtons(message) {
 
 /** @param {MessageDetails} message */
 function showCandidates(message) {
-  const items = (message.candidates ?? []).map(
-    ({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
-      const deliver = {
-        class: message.reason === "AMBIGUOUS" && !otherLink(message) && "main",
-        click: () => deliverTo(message, receiver),
-        "aria-label": `Deliver to this one: execution ${receiver}`,
-      };
-      return el(
-        "li",
+  const { candidates = [], correlationKey } = message;
+  const named = candidates.flatMap(({ instance: id, businessKey: name = correlationKey }) => (id ? { id, name } : []));
+  const items = candidates.map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
+    const deliver = {
+      class: message.reason === "AMBIGUOUS" && !otherLink(message) && "main",
+      click: () => deliverTo(message, receiver),
+      "aria-label": `Deliver to this one: execution ${receiver}`,
+    };
+    return el(
+      "li",
+      {},
+      session.mayWrite &&
+        !hasRival(message) &&
+        el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
+      el(
+        "p",
         {},
-        session.mayWrite &&
-          !hasRival(message) &&
-          el("p", { class: "actions" }, el("button", deliver, "Deliver to this one")),
-        el(
-          "p",
-          {},
-          instance && orderLink(instance, businessKey ?? message.correlationKey),
-          activityName && [" at ", el("b", {}, activityName)],
-          since && [" since ", time(since)],
-        ),
-        message.diagnosis.copies.some(({ instances }) => instances.includes(instance ?? "")) &&
-          el("p", { class: "trouble" }, "Has received the other message."),
-        el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
-      );
-    },
-  );
+        instance && [orderLink(instance, businessKey ?? correlationKey), idSuffix(instance, named)],
+        activityName && [" at ", el("b", {}, activityName)],
+        since && [" since ", time(since)],
+      ),
+      message.diagnosis.copies.some(({ instances }) => instances.includes(instance ?? "")) &&
+        el("p", { class: "trouble" }, "Has received the other message."),
+      el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
+    );
+  });
   return items.length > 0 && [el("h3", {}, "Waiting receivers"), el("ul", { class: "cards" }, items)];
 }

@@ -4,8 +4,9 @@ import { keyText } from "../api/key-texts.js";
 import { get, session } from "../api/requests.js";
 import { el } from "../components/dom.js";
 import { fill, section } from "../components/loading.js";
+import { FIX_NULL_KEY } from "../diagnosis/advice.js";
 import { orderLink, query } from "../text/links.js";
-import { placeOf } from "../text/names.js";
+import { idSuffix, placeOf } from "../text/names.js";
 import { time } from "../text/phrases.js";
 
 /**
@@ -32,7 +33,16 @@ export function loadSimilar(message) {
         el(
           "ul",
           { class: "cards" },
-          own.map((instance) => el("li", {}, orderLink(instance.id, instance.name), " ", placeOf(instance), ".")),
+          own.map((instance) =>
+            el(
+              "li",
+              {},
+              orderLink(instance.id, instance.name + idSuffix(instance.id, own)),
+              " ",
+              placeOf(instance),
+              ".",
+            ),
+          ),
         ),
       ],
       key.trim() &&
@@ -74,7 +84,7 @@ function showNullKey(key, { instance, businessKey = "This instance", activity, a
       "p",
       { class: "quiet" },
       `The value was null when it began to wait at ${activityName}, so no message matches. `,
-      "Restart that activity in Flowable.",
+      FIX_NULL_KEY,
     ),
   );
 }

@@ -71,7 +71,10 @@ function showInstances(instances, order) {
     const { id, name, businessKey, correlationKey, started, ended, status } = instance;
     const caller = order.callerOf(id);
     return [
-      [orderLink(id, name), caller && el("span", { class: "called" }, ` called by ${caller.name}`)],
+      [
+        orderLink(id, name + order.idSuffix(id)),
+        caller && el("span", { class: "called" }, ` called by ${caller.name}`, order.idSuffix(caller.id)),
+      ],
       [...new Set([businessKey, correlationKey])].flatMap((key) => (key ? keyText(key) : [])).join(", ") ||
         keyText(order.keyOf(id) ?? ""),
       started && time(started),

@@ -5,7 +5,7 @@ import { badge } from "../components/elements.js";
 import { statusVerb } from "../text/labels.js";
 import { rowLink } from "../text/links.js";
 import { awaited, endingOf, ownKey } from "../text/names.js";
-import { bold, count, distinct, phrase, time } from "../text/phrases.js";
+import { bold, count, phrase, time } from "../text/phrases.js";
 
 /**
  * @param {Timeline} timeline
@@ -18,7 +18,7 @@ export function showTimeline({ entries, instances, complete }, order) {
   return (
     entries.length > 0 && [
       el("h3", {}, "Timeline"),
-      distinct(instances.map(describeUnknownSteps)).map((note) => note && el("p", { class: "quiet" }, note)),
+      showUnknownSteps(instances, order),
       !complete && el("p", { class: "quiet" }, "There is more than a timeline holds. Older entries are left out."),
       el(
         "ol",
@@ -115,9 +115,14 @@ function describeStep({ instance, activity, interrupted, skippable, count: runs,
   ];
 }
 
-/** @param {Instance} instance */
-function describeUnknownSteps({ name, stepsUnknown }) {
-  return stepsUnknown && `The steps of ${name} are not known, because the engine keeps no history of its activities.`;
+/**
+ * @param {Instance[]} instances
+ * @param {Order} order
+ */
+function showUnknownSteps(instances, order) {
+  const names = instances.filter(({ stepsUnknown }) => stepsUnknown).map(({ id, name }) => name + order.idSuffix(id));
+  const note = `The steps of ${names.join(", ")} are not known, because the engine keeps no history of them.`;
+  return names.length > 0 && el("p", { class: "quiet" }, note);
 }
 
 /** @param {number} dropped */

@@ -32,12 +32,14 @@ function showSection(instance, order) {
   const { id, name, started } = instance;
   const key = order.keyOf(id);
   const state = [`, ${statusLabel(instance).toLowerCase()}`, started && [", started at ", time(started)]];
-  const summary = el("summary", {}, name, key && key !== order.key && ` ${keyText(key)}`, state);
+  const summary = el("summary", {}, name, key && key !== order.key && ` ${keyText(key)}`, order.idSuffix(id), state);
   const content = el("div", {});
   const toggle = () => {
     const list = details.open && section("list");
     content.replaceChildren(...nodes(list));
-    return list && fill(list, get("/instances/variables" + query({ q: id })), (found) => showList(found, instance));
+    return (
+      list && fill(list, get("/instances/variables" + query({ q: id })), (found) => showList(found, instance, order))
+    );
   };
   // A refresh draws the order anew while the old drawing is still shown. An open section stays open.
   const open = document.getElementById("variables-" + id)?.hasAttribute("open");
@@ -48,8 +50,9 @@ function showSection(instance, order) {
 /**
  * @param {InstanceVariables} found
  * @param {Instance} instance
+ * @param {Order} order
  */
-function showList({ variables, more }, { name, ended }) {
+function showList({ variables, more }, { id, name, ended }, order) {
   if (variables.length === 0) {
     return el(
       "p",
@@ -59,7 +62,7 @@ function showList({ variables, more }, { name, ended }) {
   }
   return [
     table(
-      `Variables of ${name}`,
+      `Variables of ${name}${order.idSuffix(id)}`,
       ["Name", "Type", "Value"],
       variables.map((variable) => [[variable.name, showScope(variable)], code(variable.type), showValue(variable)]),
     ),

@@ -1,4 +1,4 @@
-/** How a sentence names a channel, a message, a job or the place of an instance. */
+/** How a sentence names a channel, a message, a job, an instance or its place. */
 import { statusVerb } from "./labels.js";
 import { storedKey, time } from "./phrases.js";
 
@@ -33,6 +33,23 @@ export function ownKey({ correlationKey }, order) {
 export function messageTitle({ id, event, correlationKey }) {
   const which = correlationKey === undefined ? `in row ${id}` : ["for ", storedKey(correlationKey)];
   return ["the message ", event && `${event} `, which];
+}
+
+/**
+ * What tells an instance from others with its name, to follow that name: " #3fa2b1c4". Empty if there are none. Ids
+ * may share their beginning or their end, so this is the first part between hyphens in which all differ.
+ * @param {string} id
+ * @param {{ id: string, name?: string }[]} instances those on the page
+ */
+export function idSuffix(id, instances) {
+  const own = instances.find((each) => each.id === id);
+  const ids = new Set(instances.filter(({ name }) => own && name === own.name).map((each) => each.id));
+  if (ids.size < 2) {
+    return "";
+  }
+  /** @param {number} index */
+  const differAt = (index) => new Set([...ids].flatMap((each) => each.split("-")[index] || [])).size === ids.size;
+  return ` #${id.split("-").find((_, index) => differAt(index)) ?? id}`;
 }
 
 /** @param {FailedJob} job */
