@@ -54,6 +54,7 @@ public final class ManualDelivery {
     public RowChange deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
         ParsedMessage parsed = reader.parseOnce(channel, message);
         Route route = routeOfOnlyEvent(channel, parsed::resultWithBody);
+        CurrentDelivery.begin(channel.id(), message.messageId());
         locks.beginSearch(channel.id(), message);
         EventSubscription to = ReceiverSearch.underLocks(
                 locks, () -> ReceiverSelection.chosenByOperator(route.find(), receiver, receivers::details), List::of);
