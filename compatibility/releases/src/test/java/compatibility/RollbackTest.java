@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -62,28 +58,20 @@ class RollbackTest extends Deployments {
         finish(Release.LATEST);
     }
 
-    /** The old release does not lock the process instance, so both deliveries run concurrently. */
+    /** Follows the upgrade page: a release without instance locks is stopped before the first new node starts. */
     @Test
-    void anInstanceContinuesIfAnOldAndANewNodeEndItsLastTwoBranchesAtOnce() throws IOException, SQLException {
-        install(Release.CURRENT, "PostgreSQL").run("two-parcels");
-
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement()) {
-            // Blocks each delivery at its history write. By then the delivery has seen the other branch as active.
-            connection.setAutoCommit(false);
-            statement.execute("lock table ACT_HI_ACTINST in exclusive mode");
-            String held = "pg_locks where relation = 'act_hi_actinst'::regclass and mode = 'RowExclusiveLock'";
-            shipments.publish("parcel1");
-            await().until(() -> count(held) == 1);
-            start(Release.SCHEMA_4_LAST_WITHOUT_LOCK);
-            shipments.publish("parcel2");
-            await().until(() -> count(held) == 2);
-            connection.rollback();
-        }
-
-        await().until(() -> count("FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'") == 2);
-        assertThat(count("ACT_RU_TASK where TASK_DEF_KEY_ = 'invoice'")).isEqualTo(1);
+    void anInstanceContinuesIfAnOldNodeEndsOneBranchAndItsSuccessorTheOther() throws IOException {
+        String delivered = "FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'";
+        install(Release.SCHEMA_4_LAST_WITHOUT_LOCK, "PostgreSQL").run("two-parcels");
+        shipments.publish("parcel1");
+        await().until(() -> count(delivered) == 1);
         stop(Release.SCHEMA_4_LAST_WITHOUT_LOCK);
+
+        shipments.publish("parcel2");
+        start(Release.CURRENT);
+
+        await().until(() -> count(delivered) == 2);
+        assertThat(count("ACT_RU_TASK where TASK_DEF_KEY_ = 'invoice'")).isEqualTo(1);
         stop(Release.CURRENT);
     }
 
