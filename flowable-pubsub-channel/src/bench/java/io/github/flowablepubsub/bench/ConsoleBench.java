@@ -124,6 +124,10 @@ final class ConsoleBench {
             monitor.check();
             return monitor.status().jobBacklog().late();
         });
+        measure("check for instances without a token", () -> {
+            monitor.checkTokens();
+            return 0;
+        });
         events.close();
     }
 

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
@@ -196,6 +197,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** Returns the channels that are deployed but can't be used, each mapped to the reason. */
     public Map<ChannelId, String> unusableChannels() {
         return node.channels.unusable();
+    }
+
+    InstanceMonitor monitor() {
+        return node.monitor;
     }
 
     NodeCapacity capacity() {

@@ -12,4 +12,11 @@ public final class RuntimeInternals {
     public static boolean hasIdleCapacity(PubSubRuntime runtime) {
         return runtime.capacity().isIdle();
     }
+
+    /** Runs the periodic check for instances without a token now, and returns the count that the gauge would show. */
+    public static long countWithoutToken(PubSubRuntime runtime) {
+        runtime.monitor().checkTokens();
+        runtime.monitor().check();
+        return runtime.instanceStatus().withoutToken();
+    }
 }

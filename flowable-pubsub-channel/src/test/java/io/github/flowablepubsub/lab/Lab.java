@@ -128,6 +128,12 @@ public final class Lab implements AutoCloseable {
         return channel(key, policy, keyDetection, SubscriptionOptions.DEFAULT, correlation);
     }
 
+    /** Creates a channel whose look-up is the bean that is named like the channel. */
+    public Lab lookupChannel(String key, String keyDetection) {
+        String lookup = ", \"receiverDelegateExpression\": \"${" + key + "}\"";
+        return channel(key, "{}", keyDetection, SubscriptionOptions.DEFAULT, lookup);
+    }
+
     private Lab channel(String key, String policy, String keyDetection, SubscriptionOptions options, String more) {
         server.createTopic(key);
         server.createSubscription(key + "-sub", key, options);

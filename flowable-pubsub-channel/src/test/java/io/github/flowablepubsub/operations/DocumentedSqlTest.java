@@ -65,6 +65,7 @@ class DocumentedSqlTest {
                         "message",
                         "before",
                         "subscriptions",
+                        "without-token", // WithoutTokenContract runs it
                         "repair",
                         "repair-many",
                         "discard",

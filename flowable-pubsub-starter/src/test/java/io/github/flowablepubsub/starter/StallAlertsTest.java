@@ -288,6 +288,12 @@ class StallAlertsTest {
             case "A [job is due](#late-jobs), but does not finish" -> billingJob();
             case "Jobs keep failing" -> fail(billingJob());
             case "A job is out of retries" -> jobs.moveJobToDeadLetterJob(billingJob());
+            case "An instance [has no token](#instances-without-a-token)" -> {
+                app.inbound("");
+                String instance = app.order(WAIT);
+                app.sql.update("delete from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = ?", instance);
+                app.sql.update("delete from ACT_RU_EXECUTION where PARENT_ID_ = ?", instance);
+            }
             case "An instance's message never comes" -> {
                 app.inbound(", 'policy': {'expectWithin': 'PT0.1S'}");
                 app.order(WAIT);

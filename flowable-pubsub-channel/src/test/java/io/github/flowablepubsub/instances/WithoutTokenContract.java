@@ -1,0 +1,363 @@
+package io.github.flowablepubsub.instances;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.engine.RuntimeInternals;
+import io.github.flowablepubsub.lab.CommitBarrier;
+import io.github.flowablepubsub.lab.EmptyScopeRepair;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.ManualJobs;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.flowable.engine.ManagementService;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.TaskService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Lets a message and a job end a scope's last two branches at once, and follows the manual's repair. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class WithoutTokenContract {
+    private static final String WAIT = Models.catchEvent("wait");
+    private static final String SHIP = Models.service("ship", "ship");
+    private static final String CALL =
+            "<callActivity id=\"call\" calledElement='called' flowable:inheritVariables='true'/>";
+    private static final String TIMER = "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";
+    private static final String DEADLINE =
+            "<boundaryEvent id='deadline' attachedToRef='sub'>" + TIMER + "</boundaryEvent>";
+    private static final String LISTENER =
+            "<subProcess id='listener' triggeredByEvent='true'><startEvent id='remind' isInterrupting='false'>" + TIMER
+                    + "</startEvent><userTask id='phone'/>" + Models.flow("remind", "phone") + "</subProcess>";
+    private static final String BRANCHES = "<startEvent id='begin'/><parallelGateway id='fork'/>"
+            + "<serviceTask id='book' flowable:async='true' flowable:exclusive='false' flowable:delegateExpression='${barrier}'/>"
+            + WAIT + Models.service("note", "barrier")
+            + Models.flow("begin", "fork") + Models.flow("fork", "book") + Models.flow("fork", "wait")
+            + Models.flow("wait", "note");
+
+    private final CommitBarrier barrier = new CommitBarrier();
+    private final AtomicInteger shipments = new AtomicInteger();
+    private RuntimeService runtime;
+    private ManagementService management;
+    private ManualJobs jobs;
+    private LogLines log;
+    private int orders;
+    Lab lab;
+
+    abstract TestDatabase kind();
+
+    @BeforeAll
+    void start() {
+        JavaDelegate ship = execution -> shipments.incrementAndGet();
+        lab = Lab.start(
+                kind().create(),
+                Map.of("barrier", barrier, "ship", ship),
+                settings -> settings,
+                engine -> engine.setAsyncExecutorActivate(false));
+        lab.channel("orders", "{}");
+        runtime = lab.node.engine.getRuntimeService();
+        management = lab.node.engine.getManagementService();
+        jobs = new ManualJobs(lab.node.engine);
+    }
+
+    @BeforeEach
+    void reset() {
+        shipments.set(0);
+        log = new LogLines();
+    }
+
+    @AfterEach
+    void deleteInstances() {
+        barrier.open();
+        log.close();
+        runtime.createProcessInstanceQuery()
+                .excludeSubprocesses(true)
+                .list()
+                .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "test"));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    private static String subProcess(String attributes, String content) {
+        return "<subProcess id=\"sub\" " + attributes + ">" + content + "</subProcess>";
+    }
+
+    private static String times(int count, boolean sequential) {
+        return "<multiInstanceLoopCharacteristics isSequential='%s'><loopCardinality>%s</loopCardinality></multiInstanceLoopCharacteristics>"
+                .formatted(sequential, count);
+    }
+
+    /** Returns the content of a sub-process that runs these elements in sequence. */
+    private static String inner(String... elements) {
+        return Models.chainOf(elements).replace("\"start\"", "\"begin\"").replace("\"end\"", "\"finish\"");
+    }
+
+    static Stream<Named<String>> stalling() {
+        String besideAJoin = Models.chainOf(subProcess("", BRANCHES), "<parallelGateway id=\"join\"/>")
+                + Models.flow("start", "join");
+        return Stream.of(
+                Named.of("process", BRANCHES),
+                Named.of("process with an event sub-process", BRANCHES + LISTENER),
+                Named.of("sub-process", Models.chainOf(subProcess("", BRANCHES))),
+                Named.of("sub-process with listeners", Models.chainOf(subProcess("", BRANCHES + LISTENER)) + DEADLINE),
+                Named.of("sub-process for which a join waits", besideAJoin),
+                Named.of(
+                        "parallel multi-instance",
+                        Models.chainOf(subProcess("", times(1, false) + BRANCHES)) + DEADLINE),
+                Named.of("sequential multi-instance", Models.chainOf(subProcess("", times(1, true) + BRANCHES))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("stalling")
+    void aStallIsReportedOnce_andTheDocumentedRepairLetsTheCallerGoOn(String process) {
+        String caller = startCaller(CALL, process);
+        String called = calledBy(caller);
+        endBothBranchesAtOnce();
+
+        assertThat(counted()).isEqualTo(1);
+        assertThat(counted()).isEqualTo(1);
+        assertThat(warnings()).singleElement().asString().contains(called, "#an-instance-has-no-token");
+        assertThat(lab.node.pubsub.inbox().search(called).withoutToken()).containsExactly(called);
+        assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).containsExactly(called);
+        assertThat(shipments).hasValue(0);
+
+        EmptyScopeRepair.repair(management, Iterables.getOnlyElement(EmptyScopeRepair.find(lab.database)));
+        jobs.runAll();
+
+        assertThat(runtime.createProcessInstanceQuery().count()).isZero();
+        assertThat(shipments).hasValue(1);
+        assertThat(barrier.arrivals()).as("one call of each branch's step").isEqualTo(2);
+        assertThat(counted()).isZero();
+        assertThat(lab.node.pubsub.inbox().search(caller).instances())
+                .hasSize(2)
+                .allMatch(each -> each.status() == Timeline.Status.ENDED);
+    }
+
+    /** Flowable takes the boundary event for a token, and so keeps the event sub-process listening. */
+    @Test
+    void aSubProcessWithABoundaryEventAndAnEventSubProcessIsStuckEvenWithoutARace() {
+        startCaller(CALL, Models.chainOf(subProcess("", inner(WAIT) + LISTENER)) + DEADLINE);
+        lab.complete("orders", "order" + orders, "DONE");
+
+        assertThat(counted()).isEqualTo(1);
+        assertThat(shipments).hasValue(0);
+    }
+
+    @Test
+    void aSuspendedInstanceCountsOnlyOnceItIsActivated() {
+        String called = calledBy(startCaller(CALL, BRANCHES));
+        endBothBranchesAtOnce();
+
+        runtime.suspendProcessInstanceById(called);
+        assertThat(counted()).isZero();
+        runtime.activateProcessInstanceById(called);
+        assertThat(counted()).isEqualTo(1);
+    }
+
+    @Test
+    void aProcessThatUsesNoChannelIsNotCounted() {
+        startWithoutToken("<receiveTask id=\"wait\"/>");
+
+        assertThat(EmptyScopeRepair.find(lab.database)).hasSize(1);
+        assertThat(counted()).isZero();
+    }
+
+    @Test
+    void theRepairRefusesAnInstanceThatHasAToken() {
+        String caller = startCaller(CALL, Models.chainOf(subProcess("", inner(WAIT))) + LISTENER);
+
+        for (String execution : lab.database.strings("select ID_ from ACT_RU_EXECUTION where IS_SCOPE_")) {
+            assertThatThrownBy(() -> EmptyScopeRepair.repair(management, execution))
+                    .hasMessageContaining("has a token");
+        }
+        assertThat(shipments).hasValue(0);
+        assertThat(management
+                        .createTimerJobQuery()
+                        .processInstanceId(calledBy(caller))
+                        .count())
+                .as("the listener")
+                .isEqualTo(1);
+    }
+
+    static Stream<Named<String>> healthy() {
+        String task = Models.userTask("check");
+        String async = "flowable:async='true'";
+        String undo =
+                """
+                <boundaryEvent id='onUndo' attachedToRef='check'><compensateEventDefinition/></boundaryEvent>
+                <userTask id='undo' isForCompensation='true'/>
+                <association id='link' associationDirection='One' sourceRef='onUndo' targetRef='undo'/>
+                """;
+        String compensate =
+                "<intermediateThrowEvent id=\"compensate\"><compensateEventDefinition/></intermediateThrowEvent>";
+        return Stream.of(
+                Named.of(
+                        "asynchronous start and end",
+                        Models.chainOf(task).replace("Event id", "Event " + async + " id")),
+                Named.of(
+                        "asynchronous sub-process",
+                        Models.chainOf(subProcess(async + " flowable:asyncLeave='true'", inner(task)))),
+                Named.of(
+                        "boundary events",
+                        Models.chainOf(subProcess(async, inner(task)))
+                                + DEADLINE
+                                + DEADLINE.replace("'deadline'", "'reminder' cancelActivity='false'")),
+                Named.of("parallel multi-instance", Models.chainOf(subProcess(async, times(2, false) + inner(task)))),
+                Named.of("sequential multi-instance", Models.chainOf(subProcess(async, times(2, true) + inner(task)))),
+                Named.of(
+                        "multi-instance task",
+                        Models.chainOf(
+                                subProcess("", inner("<userTask id=\"check\">" + times(2, false) + "</userTask>")))),
+                Named.of("event sub-process", Models.chainOf(task) + LISTENER),
+                Named.of(
+                        "interrupting event sub-process",
+                        Models.chainOf(subProcess("", inner(task) + LISTENER.replace("'false'", "'true'")))),
+                Named.of(
+                        "compensation",
+                        Models.chainOf(
+                                subProcess("", inner(task) + undo),
+                                Models.userTask("regret"),
+                                compensate,
+                                Models.userTask("wrapUp"))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("healthy")
+    void aHealthyInstanceIsNotReportedAfterAnyOfItsTransactions(String process) {
+        // The caller's wait makes the process one that is monitored.
+        lab.node.deployProcess(Models.definitions("called", process));
+        lab.node.deployProcess(
+                Models.chain("caller", CALL.replace("/>", " flowable:completeAsync='true'/>"), SHIP, WAIT));
+        String caller = lab.startOrder("caller", "order" + ++orders);
+        management
+                .createTimerJobQuery()
+                .elementId("remind")
+                .list()
+                .forEach(timer -> management.moveTimerToExecutableJob(timer.getId()));
+
+        do {
+            assertNothingIsReported(caller);
+        } while (jobs.runNext() || completeATask());
+
+        assertThat(shipments).hasValue(1);
+    }
+
+    @Test
+    void anEndedProcessIsNotReportedWhileItsCallersJobIsSuspendedOrHasFailed() {
+        String caller = startCaller(CALL.replace("/>", " flowable:completeAsync='true'/>"), Models.chainOf(WAIT));
+        lab.complete("orders", "order" + orders, "DONE");
+
+        runtime.suspendProcessInstanceById(caller);
+        assertNothingIsReported(caller);
+        runtime.activateProcessInstanceById(caller);
+        management.moveJobToDeadLetterJob(
+                management.createJobQuery().singleResult().getId());
+        assertNothingIsReported(caller);
+    }
+
+    @Test
+    void aMigratedInstanceIsNotReported() {
+        String process = Models.chainOf(subProcess("", inner(WAIT))) + DEADLINE + LISTENER;
+        String caller = startCaller(CALL, process);
+        lab.node.deployProcess(Models.definitions("called", process));
+        String next = lab.node
+                .engine
+                .getRepositoryService()
+                .createProcessDefinitionQuery()
+                .processDefinitionKey("called")
+                .latestVersion()
+                .singleResult()
+                .getId();
+
+        lab.node
+                .engine
+                .getProcessMigrationService()
+                .createProcessInstanceMigrationBuilder()
+                .migrateToProcessDefinition(next)
+                .migrate(calledBy(caller));
+
+        assertNothingIsReported(caller);
+    }
+
+    @Test
+    void anAdHocSubProcessWithoutAChosenActivityIsNotReported() {
+        String adHoc = "<adHocSubProcess id=\"sub\"><userTask id='check'/></adHocSubProcess>";
+
+        assertNothingIsReported(startCaller(CALL, Models.chainOf(adHoc, WAIT)));
+    }
+
+    private String startCaller(String call, String calledProcess) {
+        lab.node.deployProcess(Models.definitions("called", calledProcess));
+        lab.node.deployProcess(Models.chain("caller", call, SHIP));
+        return lab.startOrder("caller", "order" + ++orders);
+    }
+
+    private String calledBy(String caller) {
+        return runtime.createProcessInstanceQuery()
+                .superProcessInstanceId(caller)
+                .singleResult()
+                .getId();
+    }
+
+    private void endBothBranchesAtOnce() {
+        barrier.close();
+        CompletableFuture<Boolean> job = CompletableFuture.supplyAsync(jobs::runNext);
+        String message = lab.publish("orders", Models.completion("order" + orders, 1));
+        Lab.eventually("both branches to end", () -> barrier.arrivals() == 2);
+        barrier.open();
+        assertThat(job).succeedsWithin(Duration.ofMinutes(1));
+        lab.inbox.messageInState(message, "DONE");
+    }
+
+    String startWithoutToken(String wait) {
+        lab.node.deployProcess(Models.chain("alone", wait));
+        String instance = lab.startOrder("alone", "order" + ++orders);
+        lab.database.update("delete from ACT_RU_EVENT_SUBSCR");
+        lab.database.update("delete from ACT_RU_EXECUTION where PARENT_ID_ is not null");
+        return instance;
+    }
+
+    private boolean completeATask() {
+        TaskService tasks = lab.node.engine.getTaskService();
+        var first = tasks.createTaskQuery().orderByTaskDefinitionKey().asc().listPage(0, 1);
+        first.forEach(task -> tasks.complete(task.getId()));
+        return !first.isEmpty();
+    }
+
+    private void assertNothingIsReported(String caller) {
+        assertThat(counted()).isZero();
+        assertThat(warnings()).isEmpty();
+        assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).isEmpty();
+        assertThat(EmptyScopeRepair.find(lab.database)).as("the manual's query").isEmpty();
+    }
+
+    long counted() {
+        return RuntimeInternals.countWithoutToken(lab.node.pubsub);
+    }
+
+    List<String> warnings() {
+        return log.all().stream()
+                .filter(line -> line.startsWith("WARN Instances without a token"))
+                .toList();
+    }
+}

@@ -1,0 +1,47 @@
+package io.github.flowablepubsub.lab;
+
+import io.github.flowablepubsub.testdb.Database;
+import java.util.List;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.EndEvent;
+import org.flowable.bpmn.model.SubProcess;
+import org.flowable.engine.ManagementService;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntityManager;
+import org.flowable.engine.impl.util.CommandContextUtil;
+
+/** The two steps of the manual's entry "An instance has no token". */
+public final class EmptyScopeRepair {
+    private EmptyScopeRepair() {}
+
+    /** Returns the ids of the scopes that the manual's query finds. */
+    public static List<String> find(Database database) {
+        return database.strings(Manual.block("docs/troubleshooting.md", "sql: without-token"));
+    }
+
+    /** Contains the documented snippet verbatim. */
+    public static void repair(ManagementService managementService, String scopeId) {
+        managementService.executeCommand(context -> {
+            ExecutionEntityManager executions = CommandContextUtil.getExecutionEntityManager(context);
+            ExecutionEntity scope = executions.findById(scopeId);
+            for (ExecutionEntity child : executions.findChildExecutionsByParentExecutionId(scopeId)) {
+                if (child.isEventScope()) {
+                    executions.deleteExecutionAndRelatedData(child, null, false);
+                } else if (!(child.getCurrentFlowElement() instanceof BoundaryEvent)) {
+                    throw new IllegalArgumentException(scopeId + " has a token");
+                }
+            }
+            ExecutionEntity ending = scope;
+            if (!scope.isProcessInstanceType()) {
+                // Flowable leaves a sub-process only when a token ends in it.
+                EndEvent end = new EndEvent();
+                end.setId("repair");
+                end.setParentContainer((SubProcess) scope.getCurrentFlowElement());
+                ending = executions.createChildExecution(scope);
+                ending.setCurrentFlowElement(end);
+            }
+            CommandContextUtil.getAgenda(context).planEndExecutionOperation(ending);
+            return null;
+        });
+    }
+}
