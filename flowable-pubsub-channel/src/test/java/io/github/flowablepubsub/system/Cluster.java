@@ -2,6 +2,7 @@ package io.github.flowablepubsub.system;
 
 import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.flowable.common.engine.impl.history.HistoryLevel;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
@@ -135,6 +138,31 @@ final class Cluster implements AutoCloseable {
         filesByKey.forEach((key, file) -> deployment.addChannelDefinition(key + ".channel", file));
         channelDeployments.add(deployment.deploy().getId());
         detectChanges();
+    }
+
+    /** Plays a scenario on a channel whose messages are all of one event, and cleans up unless it fails. */
+    void withChannel(String channel, String policy, String event, int node, Runnable scenario) {
+        server.createTopic(channel);
+        server.createSubscription(channel, channel);
+        deploy(
+                Map.of(channel, Models.channel(channel, channel, policy, "{\"fixedValue\": \"" + event + "\"}", "")),
+                node);
+
+        scenario.run();
+        undeployChannels();
+        server.deleteSubscription(channel);
+        server.deleteTopic(channel);
+        clear(List.of());
+    }
+
+    /** A job whose failure can't be recorded ends its executor thread with an exception, which is no violation. */
+    static ConditionFactory await(String what) {
+        return Awaitility.await(what)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(Observer.TIMEOUT.multipliedBy(2));
     }
 
     void undeployChannels() {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.system;
 
+import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.lab.LogLines;
 import java.util.List;
 import java.util.function.Predicate;
@@ -49,8 +50,11 @@ final class HistoryRun implements AutoCloseable {
         if (channels.stream().anyMatch(ChannelSpec::hasLookup)) {
             driver.observer.require(() -> WaitsInvariant.check(cluster));
         }
+        if (RuntimeInternals.countWithoutToken(cluster.node(0).pubsub) > 0) {
+            journal.report(Violation.ofCluster("has an instance without a token, although no job ends a branch"));
+        }
         log.all().stream()
-                .filter(line -> line.contains("Job late"))
+                .filter(line -> line.contains("Job late") || line.matches("WARN (Send|Step) cancelled.*"))
                 .forEach(line -> journal.report(Violation.ofCluster("warns of a healthy job: " + line)));
         if (journal.violations().isEmpty()) {
             cluster.undeployChannels();

@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.system;
 
 import com.google.common.base.Throwables;
+import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +18,9 @@ import org.junit.jupiter.api.TestFactory;
  * Runs randomly generated scenarios (see {@code History}) on two nodes. Then ends the simulated faults, and checks
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
- * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, every fourth seed a scenario with plain BPMN messages
- * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
+ * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace} and a
+ * {@link CancellationRace}, every fourth seed a scenario with plain BPMN messages ({@link MessageModel}), and every sixth
+ * seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -67,7 +70,26 @@ class SystemTest {
     @TestFactory
     Stream<DynamicTest> noInstanceStaysLockedWhenMessagesMeetTimers() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 1)
-                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> playTimeouts(seed)));
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(TimeoutRace::deployModels, nodes -> new TimeoutRace(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noInstanceIsLeftWithoutATokenUnreported() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 2)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(BranchRace::deployModels, nodes -> new BranchRace(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theWorkThatACancellationDropsIsReported() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 3)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(
+                                CancellationRace::deployEvent, nodes -> new CancellationRace(nodes, seed).play())));
     }
 
     private static LongStream seeds() {
@@ -91,13 +113,13 @@ class SystemTest {
         }
     }
 
-    private void playTimeouts(long seed) {
+    private void playRace(Consumer<Node> deployModels, Consumer<Cluster> race) {
         if (cluster == null) {
             cluster = new Cluster(database.create(), Cluster.SWEEP_INTERVAL);
-            TimeoutRace.deployModels(cluster.node(0));
+            deployModels.accept(cluster.node(0));
         }
         try {
-            new TimeoutRace(cluster, seed).play();
+            race.accept(cluster);
         } catch (RuntimeException | AssertionError e) {
             closeCluster();
             throw e;

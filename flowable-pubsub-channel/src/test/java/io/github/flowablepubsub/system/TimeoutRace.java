@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.flowable.engine.ManagementService;
 
 /**
@@ -48,19 +44,16 @@ final class TimeoutRace {
     }
 
     void play() {
-        cluster.server.createTopic(channel);
-        cluster.server.createSubscription(channel, channel);
-        cluster.deploy(
-                Map.of(channel, Models.channel(channel, channel, "{}", "{\"fixedValue\": \"" + EVENT + "\"}", "")),
-                dice.node());
+        cluster.withChannel(channel, "{}", EVENT, dice.node(), this::raceAll);
+    }
 
+    private void raceAll() {
         for (int order = 1; order <= ORDERS; order++) {
             race("order" + order);
         }
 
-        await(
-                "every job to finish, and every instance to be unlocked",
-                () -> count("ACT_RU_JOB", "1 = 1") == 0
+        Cluster.await("every job to finish, and every instance to be unlocked")
+                .until(() -> count("ACT_RU_JOB", "1 = 1") == 0
                         && count("ACT_RU_TIMER_JOB", "1 = 1") == 0
                         && count("FLW_PUBSUB_INBOX", "STATE_ in ('DONE', 'WAITING')") == ORDERS
                         && count("ACT_RU_EXECUTION", "LOCK_TIME_ is not null") == 0);
@@ -68,11 +61,6 @@ final class TimeoutRace {
                 .hasSize(ORDERS)
                 .doesNotHaveDuplicates();
         assertThat(count("ACT_RU_TASK", "TASK_DEF_KEY_ = 'paid'")).isEqualTo(cluster.database.rows("DONE"));
-
-        cluster.undeployChannels();
-        cluster.server.deleteSubscription(channel);
-        cluster.server.deleteTopic(channel);
-        cluster.clear(List.of());
     }
 
     private void race(String key) {
@@ -88,26 +76,17 @@ final class TimeoutRace {
                 .getId();
 
         cluster.server.publish(channel, "{\"auftragId\": \"" + key + "\"}", Map.of(Message.NAME, key));
-        await("the message to be stored", () -> count("FLW_PUBSUB_INBOX", "CORRELATION_KEY_ = '" + key + "'") == 1);
+        Cluster.await("the message to be stored")
+                .until(() -> count("FLW_PUBSUB_INBOX", "CORRELATION_KEY_ = '" + key + "'") == 1);
         try {
             jobs.moveTimerToExecutableJob(timer);
         } catch (RuntimeException lostTheRace) {
-            await("the delivery to remove the timer", () -> count("ACT_RU_TIMER_JOB", "ID_ = '" + timer + "'") == 0);
+            Cluster.await("the delivery to remove the timer")
+                    .until(() -> count("ACT_RU_TIMER_JOB", "ID_ = '" + timer + "'") == 0);
         }
     }
 
     private long count(String table, String where) {
         return cluster.database.count(table, where);
-    }
-
-    /** A job whose failure can't be recorded ends its executor thread with an exception, which is no violation. */
-    private static void await(String what, Callable<Boolean> condition) {
-        Awaitility.await(what)
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .atMost(Observer.TIMEOUT.multipliedBy(2))
-                .until(condition);
     }
 }
