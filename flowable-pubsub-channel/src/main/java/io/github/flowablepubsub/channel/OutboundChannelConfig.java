@@ -72,4 +72,9 @@ public record OutboundChannelConfig(
             @Property(
                             "How long a send job is retried after transient failures; PT0S leaves them to Flowable's retries.")
                     Duration giveUpAfter) {}
+
+    /** Returns whether Flowable's JSON or XML serializer writes the body, and not a bean of the application. */
+    public boolean usesStockSerializer() {
+        return pipelineDelegateExpression == null && !serializerType.equals("expression");
+    }
 }

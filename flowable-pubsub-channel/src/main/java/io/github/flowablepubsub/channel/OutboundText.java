@@ -2,6 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.FlowableJson;
 import java.math.BigDecimal;
 import java.sql.Time;
 import java.time.LocalDateTime;
@@ -48,7 +49,7 @@ public final class OutboundText {
         } else if (value instanceof LocalDateTime time) {
             return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time);
         }
-        return value.toString();
+        return FlowableJson.unquoted(value).toString();
     }
 
     /**

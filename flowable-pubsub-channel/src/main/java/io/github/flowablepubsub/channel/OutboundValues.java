@@ -2,8 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.reading.FlowableJson;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 record OutboundValues(String eventKey) {
 
-    private static final ObjectMapper JSON = new ObjectMapper().disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
-
     /**
      * Returns the type that a field is sent as. A type that Flowable does not know is sent as text, and is received as
      * text too.
@@ -41,7 +38,7 @@ record OutboundValues(String eventKey) {
      */
     Object exact(EventPayload field, Object value) {
         String type = type(field, value);
-        Object exact = type.equals("json") ? json(value) : scalar(type, FlowableJson.unquoted(value));
+        Object exact = type.equals("json") ? json(field, value) : scalar(type, FlowableJson.unquoted(value));
         if (exact == null) {
             throw failure(
                     field,
@@ -57,6 +54,9 @@ record OutboundValues(String eventKey) {
     /** Returns the value as the text of an XML element or a Pub/Sub attribute. */
     String text(EventPayload field, Object value) {
         Object exact = exact(field, value);
+        if (FlowableJson.isNode(exact)) {
+            return exact.toString(); // JSON text, in which a string keeps its quotes
+        }
         return OutboundText.of(
                 exact instanceof Double && value instanceof Number ? value : exact); // keeps the trailing zero of 19.90
     }
@@ -77,14 +77,14 @@ record OutboundValues(String eventKey) {
         return hasNoText ? null : text;
     }
 
-    private static @Nullable Object json(@Nullable Object value) {
+    private @Nullable Object json(EventPayload field, @Nullable Object value) {
         try {
             if (value == null || FlowableJson.isNode(value)) {
                 return value;
             } else if (value instanceof Supplier<?> supplier) {
-                return json(supplier.get());
+                return json(field, supplier.get());
             } else if (value instanceof Map || value instanceof Collection) {
-                return FlowableJson.parse(JSON.writeValueAsString(value));
+                return FlowableJson.parse(OutboundJson.write(value));
             } else if (value instanceof String
                     || value instanceof Number
                     || value instanceof Boolean
@@ -92,6 +92,13 @@ record OutboundValues(String eventKey) {
                 return FlowableJson.parse(value.toString().isBlank() ? "null" : value.toString());
             }
             return null;
+        } catch (InvalidDefinitionException e) {
+            String nested =
+                    e.getType() == null ? "value" : e.getType().getRawClass().getName();
+            throw failure(
+                    field,
+                    "contains a " + nested + ", which can't be written as JSON; replace it with text, a map, a record"
+                            + " or a bean with getters");
         } catch (UnreadableException | JsonProcessingException quotesTheValue) {
             return null;
         }

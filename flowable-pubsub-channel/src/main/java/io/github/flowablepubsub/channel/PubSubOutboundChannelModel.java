@@ -50,8 +50,7 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
     @Override
     public void setOutboundEventProcessingPipeline(Object pipeline) {
         if (config != null
-                && config.pipelineDelegateExpression() == null
-                && !config.serializerType().equals("expression")
+                && config.usesStockSerializer()
                 && pipeline instanceof DefaultOutboundEventProcessingPipeline stock) {
             stock.setOutboundEventSerializer(new ExactSerializer(
                     stock.getOutboundEventSerializer(), config.serializerType().equals("xml")));

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.version.FlowableVersion;
@@ -102,7 +103,15 @@ public final class FlowableJson {
 
     /** Returns the string of a JSON text node, and any other value as it is. */
     public static Object unquoted(Object value) {
+        if (value instanceof TextNode ofJackson2) { // Flowable 8 takes these too
+            return ofJackson2.textValue();
+        }
         return TEXT.getDeclaringClass().isInstance(value) ? Objects.requireNonNull(call(TEXT_VALUE, value)) : value;
+    }
+
+    /** Returns the class {@code JsonNode} of the engine's Jackson version. */
+    public static Class<?> nodeClass() {
+        return NODE;
     }
 
     /** Returns whether the value is a node of the engine's Jackson version. */
