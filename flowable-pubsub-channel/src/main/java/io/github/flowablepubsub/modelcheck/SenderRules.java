@@ -50,7 +50,7 @@ record SenderRules(Deployed deployed, Model model) {
                         .anyMatch(key -> channels.get(key) instanceof Outbound
                                 || deployed.outboundOfTenants(model, key).stream()
                                         .anyMatch(Outbound.class::isInstance))) {
-            problems.addAll(event(sender));
+            problems.addAll(event(sender, usesStockSerializer(sender, channels)));
         }
         return problems.stream();
     }
@@ -122,7 +122,15 @@ record SenderRules(Deployed deployed, Model model) {
                 .anyMatch(sender -> sender.channelKeys().contains(channelKey));
     }
 
-    private List<Problem> event(Sender sender) {
+    private boolean usesStockSerializer(Sender sender, Map<String, ChannelFile> channels) {
+        return sender.channelKeys().stream()
+                .flatMap(key -> Stream.concat(
+                        Stream.ofNullable(channels.get(key)), deployed.outboundOfTenants(model, key).stream()))
+                .anyMatch(channel -> channel instanceof Outbound outbound
+                        && outbound.config().usesStockSerializer());
+    }
+
+    private List<Problem> event(Sender sender, boolean stockSerializer) {
         String key = sender.eventType();
         if (Expressions.isExpression(key)) {
             return List.of();
@@ -146,11 +154,29 @@ record SenderRules(Deployed deployed, Model model) {
                     .toList();
             if (definitions.isEmpty()) {
                 problems.add(unknownField(sender, field, events.get(0)));
-            } else if (!source.isEmpty() && !Expressions.isExpression(source)) {
+                return;
+            }
+            if (stockSerializer && definitions.stream().allMatch(EventPayload::isFullPayload)) {
+                problems.add(fullPayload(sender, field));
+            }
+            if (!source.isEmpty() && !Expressions.isExpression(source)) {
                 constant(sender, field, source, definitions).ifPresent(problems::add);
             }
         });
         return problems;
+    }
+
+    private Problem fullPayload(Sender sender, String field) {
+        return model.origin()
+                .problem(
+                        // An error would keep an app in the mode FAIL from starting after an upgrade of the plugin.
+                        Severity.HINT,
+                        Code.INEFFECTIVE_SETTING,
+                        sender.id(),
+                        "An in parameter fills field " + field + ", which has isFullPayload.",
+                        "Flowable leaves such a field out of the message's body.",
+                        "Declare and fill a field for each property of the body, or write the body in a serializer bean"
+                                + " (serializerDelegateExpression).");
     }
 
     private Problem unknownField(Sender sender, String field, EventFile event) {
