@@ -98,7 +98,12 @@ public record ModelFinding(
          * A losing branch of an event-based gateway sets a variable from the winning branch's event. This finding is
          * always a hint, but is logged as a warning, because its effect is certain.
          */
-        LOSING_BRANCH_SETS_VARIABLE
+        LOSING_BRANCH_SETS_VARIABLE,
+        /**
+         * Parallel tokens seem to write one variable through an out parameter, so a later step may read another
+         * message's value. This finding is always a hint.
+         */
+        SHARED_VARIABLE
     }
 
     /** Returns the entry for {@code flowable.pubsub.model-check.ignore} that suppresses this finding. */

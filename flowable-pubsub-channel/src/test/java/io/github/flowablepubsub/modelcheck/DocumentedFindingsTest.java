@@ -33,7 +33,9 @@ class DocumentedFindingsTest extends SharedShop {
         String diff = section.split("```(diff)?\n", -1)[1];
 
         deploy(code, version(diff, "+"));
-        assertThat(code == ModelFinding.Code.LOSING_BRANCH_SETS_VARIABLE ? shop.hints() : shop.findings())
+        boolean isHint =
+                code == ModelFinding.Code.LOSING_BRANCH_SETS_VARIABLE || code == ModelFinding.Code.SHARED_VARIABLE;
+        assertThat(isHint ? shop.hints() : shop.findings())
                 .extracting(ModelFinding::code)
                 .contains(code);
 
@@ -72,6 +74,7 @@ class DocumentedFindingsTest extends SharedShop {
                 String[] branches = snippet.split("<!--.*-->", -1);
                 shop.deploy(payments, event("refunded"), GatewayModels.model(branches[1], branches[2], ""));
             }
+            case SHARED_VARIABLE -> shop.deploy(payments, SharedVariablesTest.bookingParcels(snippet));
             default -> {
                 String eventType = snippet.contains("eventType") ? "" : "<flowable:eventType>paid</flowable:eventType>";
                 String correlation = snippet.contains("Correlation") || code == ModelFinding.Code.MISSING_CORRELATION

@@ -1,0 +1,35 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
+import java.util.stream.Stream;
+
+/** Reports the variables that one Pub/Sub message may overwrite before the token of another message has read them. */
+record SharedVariableRules(Deployed deployed, Model model) {
+
+    Stream<Problem> check() {
+        return model.sharedVariables().stream()
+                .filter(shared -> shared.receiver().receivesFixedEvent()
+                        && !deployed.sources(shared.receiver().name(), model).isEmpty())
+                .map(this::hint);
+    }
+
+    private Problem hint(SharedVariables shared) {
+        String writers = shared.subProcess() == null
+                ? "All messages of this non-interrupting event"
+                : "All tokens of the parallel multi-instance sub-process " + shared.subProcess();
+        String fix = shared.subProcess() == null
+                ? "Copy each value to a local variable on the event's outgoing flow; see"
+                        + " docs/recipes.md#with-a-non-interrupting-event."
+                : "Declare a dataObject for each variable in the sub-process; see docs/recipes.md#one-wait-per-parcel.";
+        return model.origin()
+                .problem(
+                        Severity.HINT,
+                        Code.SHARED_VARIABLE,
+                        shared.receiver().id(),
+                        writers + " seem to write the same " + (shared.names().size() == 1 ? "variable " : "variables ")
+                                + String.join(", ", shared.names()) + ".",
+                        "Step " + shared.reader() + " runs later, and may read another message's value.",
+                        fix);
+    }
+}

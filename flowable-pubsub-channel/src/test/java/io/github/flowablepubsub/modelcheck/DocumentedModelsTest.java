@@ -1,0 +1,77 @@
+package io.github.flowablepubsub.modelcheck;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.flowable.bpmn.converter.BpmnXMLConverter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No model that users may copy gets the hint {@code SHARED_VARIABLE}. */
+class DocumentedModelsTest {
+
+    private static final Pattern XML_BLOCK = Pattern.compile("(?s)```xml\n(.*?)```");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docs", "sample-app/src/main", "tutorial/src/main"})
+    void noModelSharesAVariable(String folder) throws IOException {
+        List<String> models = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("..", folder))) {
+            for (Path file : files.toList()) {
+                if (file.toString().endsWith(".md")) {
+                    models.addAll(blocks(Files.readString(file)));
+                } else if (file.toString().matches(".*\\.bpmn(20\\.xml)?")) {
+                    models.add(Files.readString(file));
+                }
+            }
+        }
+        assertThat(models)
+                .filteredOn(model -> model.contains("eventOutParameter"))
+                .isNotEmpty()
+                .allSatisfy(model -> assertThat(shared(model)).isEmpty());
+    }
+
+    @Test
+    void theParcelsRecipeNeedsItsDataObject() throws IOException {
+        String model =
+                recipe("file: parcels.bpmn").replace("</subProcess>", recipe("xml: book-parcel") + "</subProcess>");
+        assertThat(shared(model)).isEmpty();
+        assertThat(shared(model.replaceAll("<dataObject.*", ""))).containsExactly("amount");
+    }
+
+    @Test
+    void theNonInterruptingRecipeNeedsItsListeners() throws IOException {
+        String model = recipe("file: localVariables.bpmn").replaceAll("<flowable:executionListener.*", "");
+        assertThat(shared(model)).containsExactly("reference", "amount");
+    }
+
+    private static String recipe(String marker) throws IOException {
+        String page = Files.readString(Path.of("../docs/recipes.md"));
+        return blocks(page.substring(page.indexOf("<!-- " + marker + " -->"))).get(0);
+    }
+
+    private static List<String> blocks(String page) {
+        return XML_BLOCK.matcher(page).results().map(block -> block.group(1)).toList();
+    }
+
+    private static List<String> shared(String xml) {
+        String file = xml.contains("definitions>") ? xml : Snippets.process("excerpt", xml);
+        return new BpmnXMLConverter()
+                        .convertToBpmnModel(() -> new ByteArrayInputStream(file.getBytes(UTF_8)), false, false)
+                        .getProcesses()
+                        .stream()
+                        .flatMap(process ->
+                                BpmnModels.of(new Origin("", "", process.getId()), process).sharedVariables().stream())
+                        .flatMap(shared -> shared.names().stream())
+                        .toList();
+    }
+}
