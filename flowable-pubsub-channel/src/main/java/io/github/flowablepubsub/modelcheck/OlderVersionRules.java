@@ -75,8 +75,9 @@ public final class OlderVersionRules {
                         "An older version of " + model.name() + " has running instances and reads field " + field
                                 + ", which event " + event.key() + " does not have.",
                         "If one of them still receives the event here, its variable is set to null.",
-                        "Migrate those instances, or keep the field in "
+                        "Keep the field in "
                                 + event.origin().file()
-                                + " and map it until they have ended; see docs/model-check.md#rename-a-field.");
+                                + " and map it until those instances have ended; see docs/model-check.md#rename-a-field."
++ " If you would rather migrate them, read docs/delivery.md#migrated-instances first.");
     }
 }

@@ -59,17 +59,20 @@ class OperatingAdviceTest {
     @Test
     void aCorrectedModelHelpsRunningInstancesOnlyAfterTheirMigration() {
         createChannel("typo", ", 'policy': {'retry': {'giveUpAfter': 'PT0S'}}");
-        String faultyDefinitionId = deploy(process("typo", "amount").replace("billing.", "biling."));
-        start("typo", "A", "B");
+        deploy(process("typo", "amount").replace("billing.", "biling."));
+        List<String> chosenInstanceIds = List.of(
+                lab.startProcess("typo", Map.of("orderId", "A")), lab.startProcess("typo", Map.of("orderId", "B")));
         InboxTable.Row parked = pay("typo", "{'orderId': 'A', 'amount': 1}", "PARKED");
         String correctedDefinitionId = deploy(process("typo", "amount"));
         retry(parked, "PARKED");
 
+        for (String instanceId : chosenInstanceIds) {
         processEngine
                 .getProcessMigrationService()
                 .createProcessInstanceMigrationBuilder()
                 .migrateToProcessDefinition(correctedDefinitionId)
-                .migrateProcessInstances(faultyDefinitionId);
+                .migrate(instanceId);
+}
         retry(parked, "DONE");
         pay("typo", "{'orderId': 'B', 'amount': 2}", "DONE");
 
