@@ -2,30 +2,22 @@ package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
-import io.github.flowablepubsub.modelcheck.ModelCheckMode;
-import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.history.HistoricProcessInstance;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.migration.ActivityMigrationMapping;
-import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,7 +82,7 @@ class ModellingRecipesTest {
     @AfterEach
     void theModelCheckHasNoObjection() {
         booked.clear();
-        assertThat(errorsAndHints()).isEmpty();
+        assertThat(RecipeLab.errorsAndHints(lab)).isEmpty();
     }
 
     @AfterAll
@@ -387,20 +379,6 @@ class ModellingRecipesTest {
 
     private void refund(String body, String state) {
         lab.inbox.messageInState(onPayments("refundIssued", body), state);
-    }
-
-    private List<ModelFinding> errorsAndHints() {
-        var engine = (ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration();
-        var registry = (EventRegistryEngineConfiguration)
-                engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
-        return new ModelCheck(
-                        engine,
-                        registry,
-                        () -> false,
-                        ModelCheckMode.WARN,
-                        IgnoredFindings.NONE,
-                        InstantSource.system())
-                .checkNow();
     }
 
     private String priceList(String body) {

@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -24,10 +26,16 @@ import org.junit.jupiter.api.TestInstance;
 class ParcelsRecipeTest {
 
     private final List<String> invoiced = new CopyOnWriteArrayList<>();
-    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("billing", new Billing(invoiced)));
+    private final List<String> booked = new CopyOnWriteArrayList<>();
+    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("billing", new Billing(invoiced, booked)));
 
     /** Simulates an external billing system, whose calls a rollback does not undo. */
-    public record Billing(List<String> invoiced) {
+    public record Billing(List<String> invoiced, List<String> booked) {
+        public void book(String parcelId, long amount) throws InterruptedException {
+            booked.add(parcelId + " " + amount);
+ Thread.sleep(50); // gives the deliveries of the other parcels time to interfere
+        }
+
         public void invoice(String shipmentId) throws InterruptedException {
             invoiced.add(shipmentId);
             Thread.sleep(50); // gives the jobs of the earlier parcels time to interfere
@@ -35,9 +43,13 @@ class ParcelsRecipeTest {
     }
 
     @BeforeAll
-    void deployRecipe() throws IOException {
+    void deployEvents() throws IOException {
         deployEvent("orderShipped", "," + snippet("json: parcels-options"));
         deployEvent("parcelDelivered", "");
+    }
+
+    @BeforeEach
+    void deployProcess() throws IOException {
         lab.node.deployProcess(Models.definitions("parcels", snippet("file: parcels.bpmn")));
         assertThat(lab.node.pubsub.inbox().checkModels()).isEmpty();
     }
@@ -47,6 +59,7 @@ class ParcelsRecipeTest {
         var runtime = lab.node.engine.getRuntimeService();
         runtime.createProcessInstanceQuery().list().forEach(left -> runtime.deleteProcessInstance(left.getId(), null));
         invoiced.clear();
+booked.clear();
     }
 
     @AfterAll
@@ -68,6 +81,24 @@ class ParcelsRecipeTest {
         }
 
         assertThat(invoicedAtTheEnd()).containsExactlyInAnyOrderElementsOf(shipments);
+    }
+
+    @Test
+    void parcelsThatArriveTogetherAreEachBookedOnceWithTheirOwnAmount() throws IOException {
+        lab.node.deployProcess(Models.definitions("parcels", WaitingRecipe.parcels()));
+        List<String> shipments = IntStream.range(0, 10).mapToObj(i -> "B" + i).toList();
+        List<String> expected = new ArrayList<>();
+
+        for (String shipment : shipments) {
+            ship("{'shipmentId': '%1$s', 'parcelIds': ['%1$s-1', '%1$s-2', '%1$s-3']}".formatted(shipment), "DONE");
+            for (int parcel = 1; parcel <= 3; parcel++) {
+                publish("parcelDelivered", "{'parcelId': '%s-%2$d', 'amount': %2$d}".formatted(shipment, parcel));
+                expected.add(shipment + "-" + parcel + " " + parcel);
+            }
+        }
+
+        assertThat(invoicedAtTheEnd()).containsExactlyInAnyOrderElementsOf(shipments);
+        assertThat(booked).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
