@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -56,11 +56,11 @@ class BranchesWithoutJoinTest {
     }
 
     @BeforeAll
-    void deploy() throws IOException {
+    void deploy() {
         lab.server.createTopic("payments");
         lab.server.createSubscription("payments-sub", "payments");
         for (String file : List.of("paymentReceived.event", "orderCancelled.event", "payments.channel")) {
-            lab.node.deployEvents(Map.of(file, ManualPage.snippet("recipes.md", "file: " + file)));
+            lab.node.deployEvents(Map.of(file, Manual.block("docs/recipes.md", "file: " + file)));
         }
         lab.node.deployProcess(Models.chain(
                 "caller",
@@ -80,13 +80,13 @@ class BranchesWithoutJoinTest {
     }
 
     @Test
-    void theRecipeForANonInterruptingEventEnds() throws IOException {
+    void theRecipeForANonInterruptingEventEnds() {
         assertThat(callerContinuesAfter(nonInterrupting())).isTrue();
         assertThat(billing.booked()).containsExactly(30L);
     }
 
     @Test
-    void withSynchronousEndEventsTheRecipeNeverEnds() throws IOException {
+    void withSynchronousEndEventsTheRecipeNeverEnds() {
         String model = nonInterrupting().replaceAll("(<endEvent.*) flowable:async=\"true\"", "$1");
 
         assertThat(callerContinuesAfter(model)).isFalse();
@@ -94,21 +94,22 @@ class BranchesWithoutJoinTest {
     }
 
     @Test
-    void aForkWithAnAsynchronousEndEventEnds() throws IOException {
-        assertThat(callerContinuesAfter(forkTo("end") + ManualPage.snippet("modelling.md", "xml: async-end")))
+    void aForkWithAnAsynchronousEndEventEnds() {
+        assertThat(callerContinuesAfter(forkTo("end") + Manual.block("docs/modelling.md", "xml: async-end")))
                 .isTrue();
         assertThat(billing.booked()).containsExactly(30L);
     }
 
     @Test
-    void aForkWithAJoinEnds() throws IOException {
+    void aForkWithAJoinEnds() {
         String join = "<parallelGateway id='join'/>";
 
-        assertThat(callerContinuesAfter(forkTo("join") + join + flow("join", "end") + "<endEvent id='end'/>")).isTrue();
+        assertThat(callerContinuesAfter(forkTo("join") + join + flow("join", "end") + "<endEvent id='end'/>"))
+                .isTrue();
         assertThat(billing.booked()).containsExactly(30L);
     }
 
-    private static String nonInterrupting() throws IOException {
+    private static String nonInterrupting() {
         return startAt("fulfil")
                 + Models.userTask("fulfil")
                 + recipe("localVariables")

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ class InterruptedRecipesTest {
     private static RecipeLab order;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() {
         order = new RecipeLab();
     }
 
@@ -50,7 +49,7 @@ class InterruptedRecipesTest {
 
     @ParameterizedTest
     @EnumSource
-    void theModelCheckHasNoObjection(WaitingRecipe recipe) throws IOException {
+    void theModelCheckHasNoObjection(WaitingRecipe recipe) {
         order.start(recipe.model());
 
         assertThat(RecipeLab.errorsAndHints(order.lab)).isEmpty();
@@ -79,7 +78,7 @@ class InterruptedRecipesTest {
                     REQUEST,          IDLE, 2
                     REQUEST,          HELD, 0
                     """)
-    void aMigrationChangesNothing(WaitingRecipe recipe, Executor executor, int timers) throws IOException {
+    void aMigrationChangesNothing(WaitingRecipe recipe, Executor executor, int timers) {
         stopHalfWay(recipe, executor);
         Map<String, Instant> dueTimes = order.timers();
         List<String> subscriptions = order.subscriptions();
@@ -93,7 +92,7 @@ class InterruptedRecipesTest {
     }
 
     @Test
-    void aMigrationMergesTwoPendingBookingsBehindANonInterruptingEvent() throws IOException {
+    void aMigrationMergesTwoPendingBookingsBehindANonInterruptingEvent() {
         stopHalfWay(WaitingRecipe.NON_INTERRUPTING, Executor.HELD);
 
         order.migrate();
@@ -104,7 +103,7 @@ class InterruptedRecipesTest {
     }
 
     @Test
-    void aMigrationRestartsTheTimerOfAGateway() throws IOException {
+    void aMigrationRestartsTheTimerOfAGateway() {
         stopHalfWay(WaitingRecipe.GATEWAY, Executor.IDLE);
 
         assertThatMigrationRestartsTheReminder();
@@ -115,7 +114,7 @@ class InterruptedRecipesTest {
 
     @ParameterizedTest
     @CsvSource({"IDLE, request:1 request:2", "HELD, request:2"})
-    void aMigrationStartsASendAndReceiveTaskAgain(Executor executor, String events) throws IOException {
+    void aMigrationStartsASendAndReceiveTaskAgain(Executor executor, String events) {
         stopHalfWay(WaitingRecipe.SEND_AND_RECEIVE, executor);
 
         assertThatMigrationRestartsTheReminder();
@@ -153,7 +152,7 @@ class InterruptedRecipesTest {
                     SEND_AND_RECEIVE, HELD, '',        ''
                     """)
     void aCancellationEndsTheOrderAfterItsEarlierWork(
-            WaitingRecipe recipe, Executor executor, String bookings, String events) throws IOException {
+            WaitingRecipe recipe, Executor executor, String bookings, String events) {
         stopHalfWay(recipe, executor);
 
         recipe.cancel(order);
@@ -165,7 +164,7 @@ class InterruptedRecipesTest {
 
     @ParameterizedTest
     @MethodSource("allCells")
-    void aReminderIsSentOnce_andChangesNothingElse(WaitingRecipe recipe, Executor executor) throws IOException {
+    void aReminderIsSentOnce_andChangesNothingElse(WaitingRecipe recipe, Executor executor) {
         stopHalfWay(recipe, executor);
         if (order.timers().isEmpty()) {
             order.runJobs(); // The reminder's timer starts only when the instance reaches its wait.
@@ -179,7 +178,7 @@ class InterruptedRecipesTest {
 
     @ParameterizedTest
     @MethodSource("allCells")
-    void aSuspensionOnlyDelaysTheOrder(WaitingRecipe recipe, Executor executor) throws IOException {
+    void aSuspensionOnlyDelaysTheOrder(WaitingRecipe recipe, Executor executor) {
         stopHalfWay(recipe, executor);
         Map<String, Instant> dueTimes = order.timers();
         List<String> booked = order.booked();
@@ -199,7 +198,7 @@ class InterruptedRecipesTest {
     }
 
     @Test
-    void aShipmentCanStillBeCancelledAfterAMigrationAndAReminder() throws IOException {
+    void aShipmentCanStillBeCancelledAfterAMigrationAndAReminder() {
         stopHalfWay(WaitingRecipe.BOOKED_PARCELS, Executor.IDLE);
         order.migrate();
         order.fireTimer("remind");
@@ -212,7 +211,7 @@ class InterruptedRecipesTest {
     }
 
     @Test
-    void aMigratedRequestIsRepeatedByItsTimerUnderTheNextNumber() throws IOException {
+    void aMigratedRequestIsRepeatedByItsTimerUnderTheNextNumber() {
         stopHalfWay(WaitingRecipe.REQUEST, Executor.IDLE);
         order.migrate();
 
@@ -222,7 +221,7 @@ class InterruptedRecipesTest {
         assertThatOnlyTheSecondReplyMatches("request:1 request:2");
     }
 
-    private static void stopHalfWay(WaitingRecipe recipe, Executor executor) throws IOException {
+    private static void stopHalfWay(WaitingRecipe recipe, Executor executor) {
         order.start(recipe.model());
         recipe.firstHalf(order);
         if (executor == Executor.IDLE) {

@@ -9,8 +9,8 @@ import static io.github.flowablepubsub.starter.WaitingRecipe.startAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
-import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class ModellingLimitsTest {
     private static RecipeLab order;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() {
         order = new RecipeLab();
     }
 
@@ -46,7 +46,7 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void anInterruptingEventSubProcessDropsAPendingBookingAndAnUnsentEvent() throws IOException {
+    void anInterruptingEventSubProcessDropsAPendingBookingAndAnUnsentEvent() {
         order.start(startAt("awaitPayment")
                 + recipe("instalments")
                 + flow("start", "confirm")
@@ -64,9 +64,9 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void aMigrationRepeatsASendWhoseNextStepHasFailedUnderANewEventId() throws IOException {
+    void aMigrationRepeatsASendWhoseNextStepHasFailedUnderANewEventId() {
         String corrected = Models.chainOf(
-                ManualPage.snippet("sending.md", "file: submit.bpmn"),
+                Manual.block("docs/sending.md", "file: submit.bpmn"),
                 "<serviceTask id=\"invoice\" flowable:expression=\"${billing.invoice(orderId)}\"/>");
         order.start(corrected.replace("billing", "biling"));
         assertThatThrownBy(order::runJobs).hasStackTraceContaining("biling");
@@ -79,10 +79,11 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void aMigrationMakesAMultiInstanceWaitAwaitArrivedParcelsAgain_andDropsItsBoundaryEvents() throws IOException {
-        order.start(startAt("eachParcel")
-                + recipe("cancelShipment")
-                + """
+    void aMigrationMakesAMultiInstanceWaitAwaitArrivedParcelsAgain_andDropsItsBoundaryEvents() {
+        order.start(
+                startAt("eachParcel")
+                        + recipe("cancelShipment")
+                        + """
                 <receiveTask id="eachParcel">
                   <extensionElements>
                     <flowable:eventType>parcelDelivered</flowable:eventType>
@@ -102,7 +103,7 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void aMigrationDoublesTheBoundaryEventsOfAPendingAsynchronousSendAndReceiveTask() throws IOException {
+    void aMigrationDoublesTheBoundaryEventsOfAPendingAsynchronousSendAndReceiveTask() {
         order.start(WaitingRecipe.SEND_AND_RECEIVE
                 .model()
                 .replace("flowable:triggerable", "flowable:async='true' flowable:triggerable"));
@@ -114,7 +115,7 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void withoutTheDataObjectAParcelIsBookedWithAnotherParcelsAmount() throws IOException {
+    void withoutTheDataObjectAParcelIsBookedWithAnotherParcelsAmount() {
         order.start(parcels().replaceAll("<dataObject.*", ""));
 
         order.deliverParcel("a", 30);
@@ -125,7 +126,7 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void aSendTaskReadsItsVariablesInItsJob_soItNeedsALocalCopy() throws IOException {
+    void aSendTaskReadsItsVariablesInItsJob_soItNeedsALocalCopy() {
         String withCopy = paymentsLeadTo(send("book", "${amount}"));
 
         payTwice(withCopy.replaceAll("<flowable:executionListener.*", ""));
@@ -136,14 +137,14 @@ class ModellingLimitsTest {
     }
 
     @Test
-    void aLocalCopyIsLostAtAParallelGateway() throws IOException {
+    void aLocalCopyIsLostAtAParallelGateway() {
         payTwice(paymentsLeadTo("<parallelGateway id='book'/>") + flow("book", "send") + send("send", "${amount}"));
 
         assertThat(order.sent()).containsExactly("text:70", "text:70");
     }
 
     @Test
-    void anEventSubProcessStopsListeningWhenAReminderEndsBesideAMultiInstanceActivity() throws IOException {
+    void anEventSubProcessStopsListeningWhenAReminderEndsBesideAMultiInstanceActivity() {
         order.start(parcels() + reminder("eachParcel") + CANCELLING_SUB_PROCESS);
         assertThat(order.subscriptions("orderCancelled")).isOne();
 
@@ -177,7 +178,9 @@ class ModellingLimitsTest {
                   <endEvent id="handled"/>
                 </subProcess>"""
                         .formatted(
-                                send("first", "1"), send("second", "2"), joined ? "parallelGateway" : "exclusiveGateway"));
+                                send("first", "1"),
+                                send("second", "2"),
+                                joined ? "parallelGateway" : "exclusiveGateway"));
 
         order.pay("a", 30);
         order.runJobs();
@@ -203,7 +206,7 @@ class ModellingLimitsTest {
     }
 
     /** Returns the recipe for a non-interrupting event, with another element as its step {@code book}. */
-    private static String paymentsLeadTo(String element) throws IOException {
+    private static String paymentsLeadTo(String element) {
         return WaitingRecipe.NON_INTERRUPTING.model().replaceAll("<serviceTask id=\"book\".*", "") + element;
     }
 

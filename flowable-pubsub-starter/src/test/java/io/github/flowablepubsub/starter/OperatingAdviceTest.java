@@ -67,12 +67,12 @@ class OperatingAdviceTest {
         retry(parked, "PARKED");
 
         for (String instanceId : chosenInstanceIds) {
-        processEngine
-                .getProcessMigrationService()
-                .createProcessInstanceMigrationBuilder()
-                .migrateToProcessDefinition(correctedDefinitionId)
-                .migrate(instanceId);
-}
+            processEngine
+                    .getProcessMigrationService()
+                    .createProcessInstanceMigrationBuilder()
+                    .migrateToProcessDefinition(correctedDefinitionId)
+                    .migrate(instanceId);
+        }
         retry(parked, "DONE");
         pay("typo", "{'orderId': 'B', 'amount': 2}", "DONE");
 

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -33,7 +33,7 @@ class ParcelsRecipeTest {
     public record Billing(List<String> invoiced, List<String> booked) {
         public void book(String parcelId, long amount) throws InterruptedException {
             booked.add(parcelId + " " + amount);
- Thread.sleep(50); // gives the deliveries of the other parcels time to interfere
+            Thread.sleep(50); // gives the deliveries of the other parcels time to interfere
         }
 
         public void invoice(String shipmentId) throws InterruptedException {
@@ -59,7 +59,7 @@ class ParcelsRecipeTest {
         var runtime = lab.node.engine.getRuntimeService();
         runtime.createProcessInstanceQuery().list().forEach(left -> runtime.deleteProcessInstance(left.getId(), null));
         invoiced.clear();
-booked.clear();
+        booked.clear();
     }
 
     @AfterAll
@@ -84,7 +84,7 @@ booked.clear();
     }
 
     @Test
-    void parcelsThatArriveTogetherAreEachBookedOnceWithTheirOwnAmount() throws IOException {
+    void parcelsThatArriveTogetherAreEachBookedOnceWithTheirOwnAmount() {
         lab.node.deployProcess(Models.definitions("parcels", WaitingRecipe.parcels()));
         List<String> shipments = IntStream.range(0, 10).mapToObj(i -> "B" + i).toList();
         List<String> expected = new ArrayList<>();

@@ -4,29 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.server.TestInbox;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.time.Instant;
-import java.util.stream.Collectors;
-import io.github.flowablepubsub.deployments.ModelCheck;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
-import io.github.flowablepubsub.modelcheck.ModelCheckMode;
-import io.github.flowablepubsub.modelcheck.ModelFinding;
-import java.time.InstantSource;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.job.api.Job;
 
 /**
@@ -74,7 +74,7 @@ final class RecipeLab implements AutoCloseable {
     private String model = "";
     private String instance = "";
 
-    RecipeLab() throws IOException {
+    RecipeLab() {
         for (String topic : List.of("payments", "updates", "orders")) {
             lab.server.createTopic(topic);
             lab.server.createSubscription(topic + "-sub", topic);
@@ -89,11 +89,11 @@ final class RecipeLab implements AutoCloseable {
                 "parcelDelivered.event",
                 "shipmentCancelled.event",
                 "orderUpdated.event")) {
-            files.put(file, ManualPage.snippet("recipes.md", "file: " + file));
+            files.put(file, Manual.block("docs/recipes.md", "file: " + file));
         }
-        files.put("orders.channel", ManualPage.snippet("sending.md", "file: orders.channel"));
-        files.put("orderSubmitted.event", numbered("sending.md", "file: orderSubmitted.event"));
-        files.put("orderCompleted.event", numbered("../README.md", "file: orderCompleted.event"));
+        files.put("orders.channel", Manual.block("docs/sending.md", "file: orders.channel"));
+        files.put("orderSubmitted.event", numbered("docs/sending.md", "file: orderSubmitted.event"));
+        files.put("orderCompleted.event", numbered("README.md", "file: orderCompleted.event"));
         files.put(
                 "updates.channel",
                 """
@@ -104,9 +104,9 @@ final class RecipeLab implements AutoCloseable {
         deployEvent("notice", "{'name': 'text', 'type': 'string'}");
     }
 
-    private static String numbered(String page, String event) throws IOException {
-        return ManualPage.snippet(page, event)
-                .replace("]", ", " + ManualPage.snippet("sending.md", "json: request-number") + "]");
+    private static String numbered(String page, String event) {
+        return Manual.block(page, event)
+                .replace("]", ", " + Manual.block("docs/sending.md", "json: request-number") + "]");
     }
 
     /** Deploys an event that has the order's id and one more field. */
@@ -185,10 +185,11 @@ final class RecipeLab implements AutoCloseable {
     }
 
     private boolean hasReceiver(Message message) {
-        return inbox.preview(message.channel(), message.body(), message.attributes())
-                .events().stream().flatMap(event -> event.receivers().stream())
+        return inbox.preview(message.channel(), message.body(), message.attributes()).events().stream()
+                .flatMap(event -> event.receivers().stream())
                 // A send-and-receive task takes no reply until its job has run.
-                .anyMatch(receiver -> jobs.createJobQuery().elementId(receiver.activity()).count() == 0);
+                .anyMatch(receiver ->
+                        jobs.createJobQuery().elementId(receiver.activity()).count() == 0);
     }
 
     private List<Message> undeliveredMessages() {
@@ -250,7 +251,8 @@ final class RecipeLab implements AutoCloseable {
     /** Returns the due time of each element's timer. Fails if an element has two timers. */
     Map<String, Instant> timers() {
         return jobs.createTimerJobQuery().list().stream()
-                .collect(Collectors.toMap(Job::getElementId, timer -> timer.getDuedate().toInstant()));
+                .collect(Collectors.toMap(
+                        Job::getElementId, timer -> timer.getDuedate().toInstant()));
     }
 
     /** Returns the event and the correlation key of each event subscription of the order. */
@@ -270,7 +272,9 @@ final class RecipeLab implements AutoCloseable {
     }
 
     List<String> eventIds() {
-        return published().stream().map(message -> message.getAttributesOrThrow("flowable-event-id")).toList();
+        return published().stream()
+                .map(message -> message.getAttributesOrThrow("flowable-event-id"))
+                .toList();
     }
 
     private List<PubsubMessage> published() {

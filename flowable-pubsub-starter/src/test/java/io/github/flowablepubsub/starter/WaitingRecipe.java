@@ -2,8 +2,8 @@ package io.github.flowablepubsub.starter;
 
 import static io.github.flowablepubsub.lab.Models.flow;
 
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
-import java.io.IOException;
 import java.util.List;
 
 /**
@@ -22,7 +22,8 @@ enum WaitingRecipe {
     REQUEST("reply=1", "request:1"),
     SEND_AND_RECEIVE("reply=1", "request:1");
 
-    private static final String ONE_DAY = "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";
+    private static final String ONE_DAY =
+            "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";
 
     /** What an undisturbed order books, separated by spaces; see {@link RecipeLab#booked}. */
     final String bookings;
@@ -35,7 +36,7 @@ enum WaitingRecipe {
         this.events = events;
     }
 
-    String model() throws IOException {
+    String model() {
         return switch (this) {
             case INSTALMENTS -> startAt("awaitPayment") + recipe("instalments") + boundaryEvents("awaitPayment");
             case NON_INTERRUPTING ->
@@ -47,12 +48,12 @@ enum WaitingRecipe {
                         + cancellation("awaitPayment").replaceAll("<endEvent.*", "")
                         + boundaryEvents("awaitBacklog");
             case PARCELS -> recipe("parcels") + recipe("cancelShipment") + reminder("eachParcel");
-case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParcel");
+            case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParcel");
             case LATEST_UPDATE -> recipe("version") + updateLoop("update", "accept", "version");
             case SEQUENCE -> recipe("sequence") + updateLoop("change", "change", "applied");
             case REQUEST ->
                 startAt("countRequest")
-                        + ManualPage.snippet("sending.md", "file: request.bpmn")
+                        + Manual.block("docs/sending.md", "file: request.bpmn")
                         + book("awaitReply", "'reply', request")
                         + boundaryEvents("awaitReply");
             case SEND_AND_RECEIVE ->
@@ -86,7 +87,10 @@ case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParc
         switch (this) {
             case INSTALMENTS, NON_INTERRUPTING, DEADLINE -> order.pay("c", 50);
             case GATEWAY -> order.publish("refundIssued", "{'orderId': '#', 'reference': '#c', 'amount': 5}");
-            case PARCELS, BOOKED_PARCELS -> { order.deliverParcel("c", 50); order.deliverParcel("d", 10); }
+            case PARCELS, BOOKED_PARCELS -> {
+                order.deliverParcel("c", 50);
+                order.deliverParcel("d", 10);
+            }
             case LATEST_UPDATE ->
                 List.of(1, 3).forEach(n -> order.publish("orderUpdated", "{'orderId': '#', 'version': " + n + "}"));
             case SEQUENCE ->
@@ -103,14 +107,14 @@ case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParc
         }
     }
 
-    static String recipe(String name) throws IOException {
-        return ManualPage.snippet("recipes.md", "file: " + name + ".bpmn");
+    static String recipe(String name) {
+        return Manual.block("docs/recipes.md", "file: " + name + ".bpmn");
     }
 
     /** Returns the parcels recipe with its step that books each parcel. */
-    static String parcels() throws IOException {
+    static String parcels() {
         String end = "</subProcess>";
-        return recipe("parcels").replace(end, ManualPage.snippet("recipes.md", "xml: book-parcel") + end);
+        return recipe("parcels").replace(end, Manual.block("docs/recipes.md", "xml: book-parcel") + end);
     }
 
     static String startAt(String activity) {
@@ -129,20 +133,20 @@ case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParc
                 .formatted(id, text);
     }
 
-    static String reminder(String wait) throws IOException {
+    static String reminder(String wait) {
         return "<boundaryEvent id='remind' attachedToRef='%s' cancelActivity='false'>%s</boundaryEvent>"
                         .formatted(wait, ONE_DAY)
                 + flow("remind", "sendReminder")
                 + send("sendReminder", "reminder")
                 + flow("sendReminder", "end")
-                + ManualPage.snippet("modelling.md", "xml: async-end");
+                + Manual.block("docs/modelling.md", "xml: async-end");
     }
 
-    private static String cancellation(String wait) throws IOException {
+    private static String cancellation(String wait) {
         return recipe("cancel").replace("awaitPayment", wait).replace("\"cancel\"", "\"cancel-" + wait + "\"");
     }
 
-    private static String boundaryEvents(String wait) throws IOException {
+    private static String boundaryEvents(String wait) {
         return cancellation(wait) + reminder(wait);
     }
 
@@ -152,14 +156,14 @@ case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParc
                         .formatted(arguments);
     }
 
-    private static String numberedSendAndReceiveTask() throws IOException {
+    private static String numberedSendAndReceiveTask() {
         String end = "</extensionElements>";
-        return ManualPage.snippet("sending.md", "file: ask.bpmn")
-                .replace(end, ManualPage.snippet("sending.md", "xml: request-number") + end);
+        return Manual.block("docs/sending.md", "file: ask.bpmn")
+                .replace(end, Manual.block("docs/sending.md", "xml: request-number") + end);
     }
 
     /** Books payments until a refund comes. The cancellation and the reminder are branches of the gateway. */
-    private static String gatewayLoop() throws IOException {
+    private static String gatewayLoop() {
         return startAt("paymentOrRefund")
                 + recipe("gateway")
                 + book("keepPayment", "reference, paidAmount")
@@ -186,7 +190,7 @@ case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParc
     }
 
     /** Books each accepted update, and ends after number 3. */
-    private static String updateLoop(String wait, String accepted, String number) throws IOException {
+    private static String updateLoop(String wait, String accepted, String number) {
         return startAt(wait)
                 + book(accepted, "'u', " + number)
                 + boundaryEvents(wait)
