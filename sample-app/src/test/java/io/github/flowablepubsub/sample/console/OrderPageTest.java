@@ -393,8 +393,8 @@ class OrderPageTest extends ConsoleFixture {
         drawn("Several tokens or instances wait.*Deliver to this one.*Deliver to this one.*Timeline");
 
         assertThat(badges()).containsExactly("booked: 2 waiting");
-        browser.look(1366, 1300, "light");
-        browser.picture("console-message", 1190);
+        browser.look(1366, "light");
+        browser.picture("console-message", 894);
     }
 
     /** The library reads some ids as numbers or booleans, and keeps its shapes in a plain JavaScript object. */
