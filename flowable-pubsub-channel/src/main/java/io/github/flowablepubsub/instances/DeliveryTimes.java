@@ -1,14 +1,17 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ListMultimap;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
+import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.StartEvent;
@@ -20,10 +23,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryTimes {
     private final ActivityHistory history;
-    private final Map<String, NavigableSet<Instant>> triggersByActivity = new HashMap<>();
+    private final Map<String, List<Instant>> triggersByActivity = new HashMap<>();
+    private final ListMultimap<String, Instant> deliveriesByActivity = ArrayListMultimap.create();
 
-    DeliveryTimes(ActivityHistory history) {
+    /**
+     * Prepares to date the deliveries of a timeline's messages.
+     *
+     * @param triggered the receivers of these messages, by row id
+     */
+    DeliveryTimes(ActivityHistory history, Collection<InboxMessage> messages, Map<Long, Triggered> triggered) {
         this.history = history;
+        for (InboxMessage message : messages) {
+            for (Triggered.Receiver receiver :
+                    triggered.getOrDefault(message.id(), Triggered.NONE).receivers()) {
+                if (receiver.activity() != null
+                        && receiver.instance().equals(history.instance().id())) {
+                    deliveriesByActivity.put(receiver.activity(), stored(message));
+                }
+            }
+        }
     }
 
     static Instant stored(InboxMessage message) {
@@ -41,15 +59,31 @@ final class DeliveryTimes {
         // A delivered row keeps the end of its delivery in NEXT_ATTEMPT_.
         Instant end =
                 message.nextAttempt() == null ? stored : message.nextAttempt().toInstant();
-        if (activity == null && stored.isBefore(end)) {
+        if (stored.isBefore(end)) {
             return stored;
         }
-        Instant triggered = triggersByActivity
-                .computeIfAbsent(activity, id -> new TreeSet<>(triggers(id).toList()))
-                .floor(end);
+        Instant triggered = triggerOf(activity, stored, end);
         return triggered == null || triggered.isBefore(message.receivedAt().toInstant())
                 ? stored
                 : Comparators.min(triggered, stored);
+    }
+
+    /**
+     * Pairs an activity's deliveries with its triggers in order, because the app's clock may differ from the
+     * database's. If their numbers differ, returns the last trigger up to the delivery's end.
+     */
+    private @Nullable Instant triggerOf(@Nullable String activity, Instant stored, Instant end) {
+        List<Instant> triggers = triggersByActivity.computeIfAbsent(
+                activity, id -> triggers(id).sorted().toList());
+        List<Instant> deliveries =
+                deliveriesByActivity.get(activity).stream().sorted().toList();
+        if (activity != null && deliveries.size() == triggers.size()) {
+            return triggers.get(deliveries.indexOf(stored));
+        }
+        return triggers.stream()
+                .filter(at -> !at.isAfter(end))
+                .max(Instant::compareTo)
+                .orElse(null);
     }
 
     private Stream<Instant> triggers(@Nullable String activity) {
@@ -68,6 +102,12 @@ final class DeliveryTimes {
                 .orElse(null);
         if (node == null) {
             return Stream.empty();
+        } else if (StepHistory.isSequential(node)) {
+            // The last run has a delete reason, so it is not among the completions.
+            return history.runs().stream()
+                    .filter(run -> run.activity().equals(activity))
+                    .map(Run::ended)
+                    .filter(Objects::nonNull);
         }
         return node instanceof StartEvent && !ProgressReader.isListener(node) ? start : history.completions(node);
     }

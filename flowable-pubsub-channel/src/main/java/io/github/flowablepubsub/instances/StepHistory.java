@@ -77,8 +77,14 @@ final class StepHistory {
                         run.started(),
                         runs.subList(0, i),
                         step -> isInScopeOf(handler, step) && (waits(step) || !run.firstOfTransaction())));
-            } else if (node != null && run.cancelled() && isSequential(node) && hasFlows(node) && !wasLeft(node, run)) {
-                // The completion condition of a surrounding sub-process also gives the reason MI_END.
+            } else if (node != null
+                    && run.cancelled()
+                    && isSequential(node)
+                    && waits(node)
+                    && hasFlows(node)
+                    && !wasLeft(node, run)) {
+                // The completion condition of a surrounding sub-process also gives the reason MI_END. It can only
+                // interrupt a step that waits.
                 ids.add(run.id());
             }
         }
@@ -149,7 +155,7 @@ final class StepHistory {
         return step instanceof ExternalWorkerServiceTask || (step instanceof ServiceTask task && task.isTriggerable());
     }
 
-    private static boolean isSequential(FlowNode node) {
+    static boolean isSequential(FlowNode node) {
         return node instanceof Task task
                 && task.hasMultiInstanceLoopCharacteristics()
                 && task.getLoopCharacteristics().isSequential();

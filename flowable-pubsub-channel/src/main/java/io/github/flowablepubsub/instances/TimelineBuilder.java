@@ -13,6 +13,7 @@ import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -73,10 +74,21 @@ final class TimelineBuilder {
         this.instances = instances;
         this.callers = callers;
         this.histories = histories;
-        histories.forEach(history -> deliveryTimes.put(history.instance().id(), new DeliveryTimes(history)));
     }
 
-    void add(InboxMessage message, @Nullable String messageName, Triggered triggered) {
+    /**
+     * Adds all messages at once, because the date of a delivery can depend on the others.
+     *
+     * @param triggered the receivers of these messages, by row id
+     */
+    void addMessages(Collection<InboxMessage> messages, Map<Long, Triggered> triggered, OrderWaits waits) {
+        histories.forEach(
+                history -> deliveryTimes.put(history.instance().id(), new DeliveryTimes(history, messages, triggered)));
+        messages.forEach(message ->
+                add(message, waits.messageName(message), triggered.getOrDefault(message.id(), Triggered.NONE)));
+    }
+
+    private void add(InboxMessage message, @Nullable String messageName, Triggered triggered) {
         entries.add(new Timeline.Received(
                 message.receivedAt().toInstant(),
                 message.id(),

@@ -8,7 +8,12 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests what a timeline says has run and happens next, on an engine whose jobs the tests run. Each database has a subclass. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OrderFactsContract implements StepsContract, EndingTimersContract, WaitMessagesContract {
+abstract class OrderFactsContract
+        implements StepsContract,
+                DeliveryTimesContract,
+                EndingTimersContract,
+                WaitMessagesContract,
+                CopySearchContract {
     private Lab lab;
 
     abstract TestDatabase kind();

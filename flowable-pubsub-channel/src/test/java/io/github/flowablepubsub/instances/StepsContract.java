@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.delegate.BpmnError;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.runtime.ExternalWorkerCompletionBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -199,14 +200,8 @@ interface StepsContract {
         String topic = "worker-" + refuses;
         String work = repeated(WORKER.replace("topic='work'", "topic='" + topic + "'"), true, 2);
         String instance = start(topic, chainOf(work) + handler(ERROR), Map.of());
-        ManagementService jobs = lab().node.engine.getManagementService();
         for (boolean error : List.of(false, refuses)) {
-            String job = jobs.createExternalWorkerJobAcquireBuilder()
-                    .topic(topic, Duration.ofHours(1))
-                    .acquireAndLock(1, "worker")
-                    .get(0)
-                    .getId();
-            var completion = jobs.createExternalWorkerCompletionBuilder(job, "worker");
+            var completion = acquire(topic);
             if (error) {
                 completion.bpmnError("refused");
             } else {
@@ -233,6 +228,42 @@ interface StepsContract {
         runJobs(instance);
 
         assertThat(outcomes(instance)).isEqualTo("book finished 1, book interrupted 2");
+    }
+
+    @Test
+    default void anErrorHandlerDoesNotInterruptAStepOutsideItsScope() {
+        // Without an outgoing flow, only its scope shows that this step has finished.
+        String outside = "<serviceTask id='ship' flowable:delegateExpression='${book}' flowable:triggerable='true'/>";
+        String inside = scope("work", WORKER.replace("topic='work'", "topic='scoped'") + handler(ERROR));
+        String instance = start("outsideScope", chainOf(inside, REST) + outside + flow("start", "ship"), Map.of());
+        var runtime = lab().node.engine.getRuntimeService();
+        runtime.trigger(runtime.createExecutionQuery()
+                .processInstanceId(instance)
+                .activityId("ship")
+                .singleResult()
+                .getId());
+
+        acquire("scoped").bpmnError("refused");
+        runJobs(instance);
+
+        assertThat(outcomes(instance)).isEqualTo("ship finished 1, work interrupted 1");
+    }
+
+    @Test
+    default void aSequentialStepStaysFinishedIfAMigrationRenamesItsFlow() {
+        String model =
+                chainOf(repeated(BOOK, true, 3), REST).replace("sourceRef=\"book\"", "id='old' sourceRef='book'");
+        String instance = start("migrated", model, Map.of());
+        lab().node.deployProcess(Models.definitions("migrated", model.replace("id='old'", "id='new'")));
+
+        lab().node
+                .engine
+                .getProcessMigrationService()
+                .createProcessInstanceMigrationBuilder()
+                .migrateToProcessDefinition("migrated", 2)
+                .migrate(instance);
+
+        assertThat(outcomes(instance)).isEqualTo("book finished 3");
     }
 
     @Test
@@ -332,6 +363,16 @@ interface StepsContract {
     private String start(String key, String model, Map<String, Object> variables) {
         lab().node.deployProcess(Models.definitions(key, model));
         return lab().startProcess(key, variables);
+    }
+
+    private ExternalWorkerCompletionBuilder acquire(String topic) {
+        ManagementService jobs = lab().node.engine.getManagementService();
+        String job = jobs.createExternalWorkerJobAcquireBuilder()
+                .topic(topic, Duration.ofHours(1))
+                .acquireAndLock(1, "worker")
+                .get(0)
+                .getId();
+        return jobs.createExternalWorkerCompletionBuilder(job, "worker");
     }
 
     /** Fires the instance's timers, and runs its jobs until none is left. */

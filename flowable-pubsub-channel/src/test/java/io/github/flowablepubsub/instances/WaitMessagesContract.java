@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.WaitingInstance;
@@ -80,6 +81,20 @@ interface WaitMessagesContract {
     }
 
     @Test
+    default void eachWaitOfAnInstanceNamesOnlyTheMessagesOfItsOwnKey() {
+        String second =
+                Models.catchEvent("second").replace("${auftragId}", "${other}") + Models.flow("start", "second");
+        lab().node.deployProcess(Models.definitions("twoKeys", Models.chainOf(Models.catchEvent("first")) + second));
+        long left = store("left", "orderCompleted", "", "DONE");
+        long right = store("right", "orderCompleted", "", "DONE");
+        String instance = lab().startProcess("twoKeys", Map.of("auftragId", "left", "other", "right"));
+
+        assertThat(lab().node.pubsub.inbox().search(instance).waiting())
+                .extracting(WaitingInstance::correlationKey, WaitMessagesContract::rows)
+                .containsExactlyInAnyOrder(tuple("left", List.of(left)), tuple("right", List.of(right)));
+    }
+
+    @Test
     default void anotherTenantsMessageDoesNotCount() {
         String model = Models.chain("shared", Models.catchEvent("wait"));
         lab().node.deployProcess(model);
@@ -127,8 +142,10 @@ interface WaitMessagesContract {
     }
 
     private List<Long> rows(String instance) {
-        return waitOf(instance).inboxMessages().stream()
-                .map(WaitingInstance.Message::row)
-                .toList();
+        return rows(waitOf(instance));
+    }
+
+    private static List<Long> rows(WaitingInstance wait) {
+        return wait.inboxMessages().stream().map(WaitingInstance.Message::row).toList();
     }
 }
