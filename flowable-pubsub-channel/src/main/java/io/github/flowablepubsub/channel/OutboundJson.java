@@ -58,6 +58,8 @@ final class OutboundJson {
 
         private static boolean hasOwnJson(JavaType type, BeanDescription bean) {
             return type.isEnumType()
+                    || type.isTypeOrSubTypeOf(Iterable.class)
+                    || bean.findAnyGetter() != null
                     || bean.findJsonValueAccessor() != null
                     || !bean.findProperties().isEmpty();
         }

@@ -26,7 +26,6 @@ public final class LookupCalls {
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
     private final TriggerCheck triggers;
-    private final UnlockedBranches unlockedBranches;
     private final InPlaceSaver changesInPlace;
 
     /**
@@ -38,7 +37,6 @@ public final class LookupCalls {
     public LookupCalls(String expression, Tokens tokens, Function<ReadRevisions, InPlaceSaver> changesInPlace) {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
-        this.unlockedBranches = new UnlockedBranches(tokens);
         this.changesInPlace = changesInPlace.apply(revisions);
         // The first call detaches the variables that a hook has read.
         ValueWatchers.saveNow(delivery);
@@ -67,22 +65,18 @@ public final class LookupCalls {
         return answer;
     }
 
-    /**
-     * Runs an action that the look-up has returned. The values and tasks that its calls return are copies.
-     *
-     * @param locked whether the delivery names an instance, and so holds its lock
-     */
-    public void act(Runnable action, boolean locked) {
-        act(action, locked, InPlaceSaver.NONE);
+    /** Runs an action that the look-up has returned. The values and tasks that its calls return are copies. */
+    public void act(Runnable action) {
+        act(action, InPlaceSaver.NONE);
     }
 
     /** Runs the action of a deprecated delivery, and saves what the look-up or the action has changed in place. */
-    public void actAndSaveChangesInPlace(Runnable action, boolean locked) {
-        act(action, locked, changesInPlace);
+    public void actAndSaveChangesInPlace(Runnable action) {
+        act(action, changesInPlace);
     }
 
-    private void act(Runnable action, boolean locked, InPlaceSaver saver) {
-        InAction guard = new InAction(locked, saver);
+    private void act(Runnable action, InPlaceSaver saver) {
+        InAction guard = new InAction(saver);
         boolean unused = guard.failures.watch(guard, () -> {
             action.run();
             return true;
@@ -130,11 +124,9 @@ public final class LookupCalls {
 
         private final CaughtFailures failures =
                 new CaughtFailures("action of the look-up " + Texts.printable(expression));
-        private final boolean locked;
         private final InPlaceSaver saver;
 
-        InAction(boolean locked, InPlaceSaver saver) {
-            this.locked = locked;
+        InAction(InPlaceSaver saver) {
             this.saver = saver;
         }
 
@@ -147,11 +139,7 @@ public final class LookupCalls {
                         () -> {
                             triggers.check(command);
                             saver.refreshArgumentsOf(command);
-                            T result = execute(command, call, failures);
-                            if (!locked) {
-                                unlockedBranches.updateScopes();
-                            }
-                            return result;
+                            return execute(command, call, failures);
                         },
                         result -> saver.noteCall(command, result));
             });
@@ -160,7 +148,9 @@ public final class LookupCalls {
 
     private <T> T execute(Command<T> command, Supplier<T> call, CaughtFailures failures) {
         try {
-            return failures.allowingRefusal(() -> undoingRefusedClaim(call));
+            T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
+            EndedBranches.updateTheirScopes();
+            return result;
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {
                 revisions.requireCurrentTargetOf(command);

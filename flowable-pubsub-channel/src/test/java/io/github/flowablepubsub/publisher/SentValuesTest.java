@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.Currency;
 import java.util.Date;
 import java.util.GregorianCalendar;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +116,22 @@ class SentValuesTest {
                 text(Time.valueOf("12:00:00"), "12:00:00"),
                 new Sent(Map.of(LocalDateTime.of(2026, 3, 1, 12, 0), 1), "{\"2026-03-01T12:00\":1}"),
                 new Sent(JsonNodeFactory.instance.objectNode().put("n", 1), "{\"n\":1}"),
+                new Sent(new Lines(), "[1]"),
                 new Sent(List.of(), "[]"),
                 new Sent(Map.of(), "{}"));
+    }
+
+    /** A supplier that Jackson can write by itself. */
+    private static final class Lines implements Supplier<Object>, Iterable<Integer> {
+        @Override
+        public Object get() {
+            return "unused";
+        }
+
+        @Override
+        public Iterator<Integer> iterator() {
+            return List.of(1).iterator();
+        }
     }
 
     private static Stream<Sent> times() {
