@@ -7,16 +7,22 @@ import io.github.flowablepubsub.store.ProgressMapper.SubProcessRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.flowable.bpmn.exceptions.XMLException;
 import org.flowable.bpmn.model.AdhocSubProcess;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.SubProcess;
+import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the running process instances that have no token left in their process or in a sub-process, within a
  * transaction. Flowable leaves such a scope behind if two transactions end its last two branches at once.
  */
 final class EmptyScopeQuery {
+    private static final Logger log = LoggerFactory.getLogger(EmptyScopeQuery.class);
+
     private static final int MAX_SCOPES = 10_000;
 
     private EmptyScopeQuery() {}
@@ -47,8 +53,7 @@ final class EmptyScopeQuery {
         List<String> subProcesses = new ArrayList<>();
         List<String> boundaryEvents = new ArrayList<>();
         for (SubProcessRow row : session.progress().runningSubProcesses(instances)) {
-            FlowElement element =
-                    definitions.element(row.definition(), row.activity()).orElse(null);
+            FlowElement element = elementOf(row, definitions);
             // An ad-hoc sub-process is empty until someone chooses an activity.
             if (element instanceof SubProcess subProcess && !(element instanceof AdhocSubProcess)) {
                 String key = row.definition() + "|" + row.activity();
@@ -58,5 +63,15 @@ final class EmptyScopeQuery {
         }
         return session.progress()
                 .emptyScopes(instances, subProcesses, boundaryEvents, WaitQuery.hasCases(), MAX_SCOPES);
+    }
+
+    /** One unreadable model of the application must not hide the stuck instances of all others. */
+    private static @Nullable FlowElement elementOf(SubProcessRow row, Definitions definitions) {
+        try {
+            return definitions.element(row.definition(), row.activity()).orElse(null);
+        } catch (FlowableException | XMLException e) {
+            log.debug("Can't read the model {}, so its sub-processes are not checked for tokens", row.definition(), e);
+            return null;
+        }
     }
 }

@@ -354,6 +354,11 @@
         and not exists (select 1 from ${prefix}${jobs} j where j.EXECUTION_ID_ = coalesce(s.SUPER_EXEC_, s.ID_))
     </sql>
 
+    <sql id="longList"><foreach collection="${list}" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
+
+    <!-- A generic plan would search a plain list of parameters from its start for each row. A subquery is hashed. -->
+    <sql id="longList" databaseId="postgres">(values <foreach collection="${list}" item="v" separator=",">(#{v})</foreach>)</sql>
+
     <!-- One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. -->
     <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
         select e.ID_, e.PROC_DEF_ID_, <include refid="root"/>
@@ -363,13 +368,13 @@
             and (s.PARENT_ID_ is null
                 <if test="subProcesses.size() > 0">
                     or <include refid="isRunningSubProcess"/> and concat(s.PROC_DEF_ID_, '|', s.ACT_ID_)
-                        in <foreach collection="subProcesses" item="v" open="(" separator="," close=")">#{v}</foreach>
+                        in <include refid="longList"><property name="list" value="subProcesses"/></include>
                 </if>)
             and not exists (
                 select 1 from ${prefix}ACT_RU_EXECUTION c where c.PARENT_ID_ = s.ID_ and c.IS_EVENT_SCOPE_ is not true
                 <if test="boundaryEvents.size() > 0">
                     and concat_ws('|', s.PROC_DEF_ID_, s.ACT_ID_, c.ACT_ID_)
-                        not in <foreach collection="boundaryEvents" item="v" open="(" separator="," close=")">#{v}</foreach>
+                        not in <include refid="longList"><property name="list" value="boundaryEvents"/></include>
                 </if>)
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_TIMER_JOB"/></include>

@@ -98,7 +98,7 @@ abstract class WithoutTokenContract {
         lab.close();
     }
 
-    private static String subProcess(String attributes, String content) {
+    static String subProcess(String attributes, String content) {
         return "<subProcess id=\"sub\" " + attributes + ">" + content + "</subProcess>";
     }
 
@@ -108,7 +108,7 @@ abstract class WithoutTokenContract {
     }
 
     /** Returns the content of a sub-process that runs these elements in sequence. */
-    private static String inner(String... elements) {
+    static String inner(String... elements) {
         return Models.chainOf(elements).replace("\"start\"", "\"begin\"").replace("\"end\"", "\"finish\"");
     }
 
@@ -197,6 +197,21 @@ abstract class WithoutTokenContract {
                         .count())
                 .as("the listener")
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aBoundaryEventThatHasOccurredIsAToken() {
+        String late = "<boundaryEvent id='late' attachedToRef='check' flowable:asyncLeave='true'>" + TIMER
+                + "</boundaryEvent>" + Models.flow("late", "wait");
+        startCaller(CALL, Models.chainOf(subProcess("", inner(Models.userTask("check"), WAIT) + late)));
+        management.moveTimerToExecutableJob(
+                management.createTimerJobQuery().singleResult().getId());
+        jobs.runNext();
+        String scope =
+                runtime.createExecutionQuery().activityId("sub").singleResult().getId();
+
+        assertThat(counted()).isZero();
+        assertThatThrownBy(() -> EmptyScopeRepair.repair(management, scope)).hasMessageContaining("has a token");
     }
 
     static Stream<Named<String>> healthy() {

@@ -6,6 +6,7 @@ import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.junit.jupiter.api.Test;
 
 class WithoutTokenH2Test extends WithoutTokenContract {
@@ -24,6 +25,24 @@ class WithoutTokenH2Test extends WithoutTokenContract {
             assertThat(warnings()).isNotEmpty().allMatch(line -> line.length() < 2000);
         } finally {
             lab.database.update("delete from ACT_RU_EXECUTION where ID_ != '" + instance + "'");
+        }
+    }
+
+    @Test
+    void anUnreadableModelOfAnotherProcessHidesNoStall() {
+        startWithoutToken(Models.catchEvent("wait"));
+        lab.node.deployProcess(Models.chain("unreadable", subProcess("", inner(Models.userTask("check")))));
+        lab.startOrder("unreadable", "4711");
+        String setModel =
+                "update ACT_GE_BYTEARRAY set BYTES_ = %s where DEPLOYMENT_ID_ = (select DEPLOYMENT_ID_ from ACT_RE_PROCDEF where KEY_ = 'unreadable')";
+        lab.database.update(setModel.formatted("X'21' || BYTES_"));
+        ((ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration())
+                .getProcessDefinitionCache()
+                .clear();
+        try {
+            assertThat(counted()).isEqualTo(1);
+        } finally {
+            lab.database.update(setModel.formatted("substring(cast(BYTES_ as varbinary) from 2)"));
         }
     }
 }

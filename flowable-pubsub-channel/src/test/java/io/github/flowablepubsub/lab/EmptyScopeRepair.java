@@ -27,7 +27,8 @@ public final class EmptyScopeRepair {
             for (ExecutionEntity child : executions.findChildExecutionsByParentExecutionId(scopeId)) {
                 if (child.isEventScope()) {
                     executions.deleteExecutionAndRelatedData(child, null, false);
-                } else if (!(child.getCurrentFlowElement() instanceof BoundaryEvent)) {
+                } else if (!(child.getCurrentFlowElement() instanceof BoundaryEvent event
+                        && event.getAttachedToRefId().equals(scope.getActivityId()))) {
                     throw new IllegalArgumentException(scopeId + " has a token");
                 }
             }
