@@ -26,6 +26,7 @@ public final class LookupCalls {
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
     private final TriggerCheck triggers;
+    private final UnlockedBranches branches;
     private final InPlaceSaver changesInPlace;
 
     /**
@@ -34,9 +35,14 @@ public final class LookupCalls {
      * @param expression names the look-up in an error
      * @param changesInPlace creates the saver for {@link #actAndSaveChangesInPlace}
      */
-    public LookupCalls(String expression, Tokens tokens, Function<ReadRevisions, InPlaceSaver> changesInPlace) {
+    public LookupCalls(
+            String expression,
+            Tokens tokens,
+            UnlockedBranches branches,
+            Function<ReadRevisions, InPlaceSaver> changesInPlace) {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
+        this.branches = branches;
         this.changesInPlace = changesInPlace.apply(revisions);
         // The first call detaches the variables that a hook has read.
         ValueWatchers.saveNow(delivery);
@@ -149,7 +155,7 @@ public final class LookupCalls {
     private <T> T execute(Command<T> command, Supplier<T> call, CaughtFailures failures) {
         try {
             T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
-            EndedBranches.updateTheirScopes();
+            branches.updateScopes();
             return result;
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.guard;
 
+import io.github.flowablepubsub.Internal;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
@@ -9,14 +11,20 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for the instance lock, which the action of a delivery without an instance lacks. If two such actions ended
- * a scope's last two branches at once, each would see the other branch as alive, and the scope would never end. So both
- * update the scope's row: one fails on optimistic locking, and is retried.
+ * Stands in for the instance lock, which a look-up's {@code Delivery.withoutInstance} lacks. If such an action and another
+ * delivery ended a scope's last two branches at once, each would see the other branch as alive, and the scope would never
+ * end. So both update the scope's row: one fails on optimistic locking, and is retried.
+ *
+ * @param hasLookups whether any channel has a look-up. Otherwise every delivery holds the lock, and nothing is updated
  */
-record UnlockedBranches(Tokens tokens) {
+@Internal
+public record UnlockedBranches(Tokens tokens, BooleanSupplier hasLookups) {
 
     /** Forces an update of the scope of each branch that the current command has ended. */
-    void updateScopes() {
+    public void updateScopes() {
+        if (!hasLookups.getAsBoolean()) {
+            return;
+        }
         List<ExecutionEntity> scopes = CommandContextUtil.getEntityCache().findInCache(ExecutionEntity.class).stream()
                 .filter(UnlockedBranches::hasReachedItsEnd)
                 .map(ExecutionEntity::getParent)
@@ -44,7 +52,6 @@ record UnlockedBranches(Tokens tokens) {
     private boolean hasJobInside(ExecutionEntity scope) {
         return tokens.withDueJob(scope.getRootProcessInstanceId()).stream()
                 .map(tokens::find)
-                .filter(token -> token != null && !token.isDeleted())
                 .flatMap(token -> Stream.iterate(token, Objects::nonNull, UnlockedBranches::parentOrCaller))
                 .anyMatch(around -> around.getId().equals(scope.getId()));
     }

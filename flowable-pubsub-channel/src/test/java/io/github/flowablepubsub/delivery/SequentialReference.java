@@ -25,7 +25,7 @@ import org.flowable.eventregistry.model.EventModel;
  * published or an instance starts, it delivers the messages that have a receiver, oldest first.
  */
 final class SequentialReference implements AutoCloseable {
-    final Database database = TestDatabase.H2.create();
+    final Database database;
     final ProcessEngine engine;
     private final EventRegistryEngineConfiguration registry;
     private final List<String> events = new ArrayList<>();
@@ -33,6 +33,11 @@ final class SequentialReference implements AutoCloseable {
     private String order = "";
 
     SequentialReference(List<String> eventKeys, JavaDelegate trace) {
+        this(TestDatabase.H2.create(), eventKeys, trace);
+    }
+
+    SequentialReference(Database database, List<String> eventKeys, JavaDelegate trace) {
+        this.database = database;
         ProcessEngineConfigurationImpl configuration = new StandaloneProcessEngineConfiguration();
         database.configure(configuration);
         Engines.configure(configuration);

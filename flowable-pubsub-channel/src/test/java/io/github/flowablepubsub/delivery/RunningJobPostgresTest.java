@@ -1,0 +1,11 @@
+package io.github.flowablepubsub.delivery;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class RunningJobPostgresTest extends RunningJobContract {
+    RunningJobPostgresTest() {
+        super(TestDatabase.POSTGRES);
+    }
+}
