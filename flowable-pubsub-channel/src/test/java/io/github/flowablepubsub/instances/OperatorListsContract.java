@@ -156,8 +156,28 @@ interface OperatorListsContract {
         assertThat(service().waiting(ofProcess("paged-too"), null, 1).groups())
                 .filteredOn(group -> group.process().equals("paged"))
                 .containsExactlyInAnyOrder(
-                        new Waits.Group("paged", null, "left", null, "paged", 3, 2),
-                        new Waits.Group("paged", null, "right", "Renamed", "paged", 3, 2));
+                        new Waits.Group(
+                                "paged",
+                                null,
+                                "left",
+                                null,
+                                "paged",
+                                3,
+                                2,
+                                all.get(0).expectedBy()),
+                        new Waits.Group(
+                                "paged",
+                                null,
+                                "right",
+                                "Renamed",
+                                "paged",
+                                3,
+                                2,
+                                all.get(0).expectedBy()));
+        assertThat(service().waiting(Waits.Filter.ALL, null, 1).groups())
+                .filteredOn(group -> group.process().equals("paged-too"))
+                .extracting(Waits.Group::overdueSince)
+                .containsOnlyNulls();
         assertThat(service().waiting(ofProcess("' or 😀"), null, 1).instances()).isEmpty();
         assertThatThrownBy(() -> service().waiting(Waits.Filter.ALL, "7", 1))
                 .hasMessageContaining("the next of the previous page");

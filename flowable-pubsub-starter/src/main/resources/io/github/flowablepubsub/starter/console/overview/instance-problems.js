@@ -12,11 +12,10 @@ const UNFOLDED = 10;
  * @param {Waits} overdue
  * @returns {Problem[]}
  */
-export function overdueProblems({ groups, instances }) {
+export function overdueProblems({ groups }) {
   return groups.map((group) => {
     const { process, activity, event } = group;
     const href = address("/waiting", { status: "overdue", process, activity, event });
-    const oldest = instances.find((wait) => wait.event === event && (!activity || wait.activity === activity));
     const details = async () =>
       showWaits(
         `Overdue at ${activityOf(group)}`,
@@ -29,7 +28,7 @@ export function overdueProblems({ groups, instances }) {
       name: `Overdue ${event} at ${activityOf(group)}`,
       what: `Overdue: ${event}`,
       where: [activityOf(group), processOf(group)],
-      since: oldest?.expectedBy,
+      since: group.overdueSince,
       details,
       action: el("a", { href }, "Show the instances"),
     };
