@@ -9,15 +9,24 @@ test("retry and discard warn only of the copies that can still be delivered", ()
     { row: 3, state: "DISCARDED" },
   ];
   const conflict = message({ diagnosis: explanation({ copies }) });
-  assert.match(read(retryWarnings(conflict)), /^The other message, for A-2, can still be delivered\..*booked twice\.$/);
+  assert.match(
+    read(retryWarnings(conflict)),
+    /^The other message, for A-2, can still be delivered\..*processed twice\.$/,
+  );
   assert.deepEqual(discardWarnings(conflict).map(read), [
     "The other message, for A-2, can still be delivered. This does not discard it.",
   ]);
 });
 
 test("a bulk retry warns of a dead node only for parked messages", () => {
-  assert.match(read(bulkWarnings("retry", [{ state: "PARKED", reason: "IN_WORK" }])), /booked twice.*may have died/);
+  assert.match(read(bulkWarnings("retry", [{ state: "PARKED", reason: "IN_WORK" }])), /may have died/);
   assert.deepEqual(bulkWarnings("retry", [{ state: "OPEN", reason: "IN_WORK" }]), []);
+});
+
+test("a bulk retry warns in general only of the messages that can't be checked", () => {
+  const kinds = [{ state: "PARKED", reason: "UNREADABLE" }];
+  assert.doesNotMatch(read(bulkWarnings("retry", kinds, 0)), /twice/);
+  assert.match(read(bulkWarnings("retry", kinds, 3)), /whether 3 messages.*processed twice/);
 });
 
 test("a delivery offers to remove the other token, or says why it can't", () => {

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unfinished messages that matched a filter at one moment. Show the counts to the operator, then retry or discard
@@ -11,5 +12,25 @@ import java.util.List;
  * @param ids row ids, in the order of the query
  * @param counts a breakdown of the selected messages into groups, largest group first
  * @param complete false if more than {@value InboxGroups#LIMIT} messages match, so that the others are left out
+ * @param copies null unless {@link PubSubInboxService#selectWithCopies} has made the selection
  */
-public record InboxSelection(List<Long> ids, List<InboxCount> counts, boolean complete) {}
+public record InboxSelection(List<Long> ids, List<InboxCount> counts, boolean complete, @Nullable Copies copies) {
+
+    /**
+     * The row ids of the selected parked messages whose retry may process an event twice. Each list is in ascending
+     * order, and no message is in two lists.
+     *
+     * @param conflicts the messages that are parked as {@code DUPLICATE_CONFLICT}
+     * @param deliveredLater the messages after which another one with their event and correlation key was delivered.
+     *     That may have been a corrected copy, or a separate event. It does not count if the channel's deduplication
+     *     key tells the two cases apart
+     * @param unchecked the messages for which that is unknown: they are older than the deduplication window, or have no
+     *     correlation key on a channel without a deduplication key
+     */
+    public record Copies(List<Long> conflicts, List<Long> deliveredLater, List<Long> unchecked) {}
+
+    /** Creates a selection without {@code copies}. */
+    public InboxSelection(List<Long> ids, List<InboxCount> counts, boolean complete) {
+        this(ids, counts, complete, null);
+    }
+}

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.InboxCount;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
@@ -7,11 +8,13 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.OperatorMapper.KeyedMatch;
 import io.github.flowablepubsub.store.OperatorMapper.Match;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Lists, counts and selects the messages that match a filter. */
 record MessageQueries(InboxTransactions transactions) {
@@ -60,7 +63,25 @@ record MessageQueries(InboxTransactions transactions) {
         InboxFilter retryable = retryable(filter);
         List<Match> found =
                 transactions.call(session -> session.operators().matches(retryable, newest, InboxGroups.LIMIT + 1));
-        List<Match> selected = found.subList(0, Math.min(found.size(), InboxGroups.LIMIT));
+        return selection(found, null);
+    }
+
+    InboxSelection selectWithCopies(InboxFilter filter, long after, long before, ChannelRegistry channels) {
+        InboxFilter retryable = retryable(filter);
+        return transactions.call(session -> {
+            List<KeyedMatch> found = session.operators().keyedMatches(retryable, after, before, InboxGroups.LIMIT + 1);
+            return selection(
+                    found.stream().map(KeyedMatch::match).toList(),
+                    CopySearch.among(session, channels, upToLimit(found)));
+        });
+    }
+
+    private static <T> List<T> upToLimit(List<T> found) {
+        return found.subList(0, Math.min(found.size(), InboxGroups.LIMIT));
+    }
+
+    private static InboxSelection selection(List<Match> found, InboxSelection.@Nullable Copies copies) {
+        List<Match> selected = upToLimit(found);
         Map<InboxCount, Long> counts = new LinkedHashMap<>();
         selected.forEach(
                 match -> counts.merge(new InboxCount(match.event(), match.state(), match.reason(), 0L), 1L, Long::sum));
@@ -74,7 +95,8 @@ record MessageQueries(InboxTransactions transactions) {
                                 count.getValue()))
                         .sorted(LARGEST_FIRST)
                         .toList(),
-                selected.size() == found.size());
+                selected.size() == found.size(),
+                copies);
     }
 
     /**

@@ -52,6 +52,33 @@ public interface OperatorMapper {
     List<Match> matches(InboxFilter filter, boolean newest, int limit);
 
     /**
+     * A message that matches a filter, with what is needed to find its possible copies.
+     *
+     * @param publishedAt in microseconds since 1970
+     */
+    record KeyedMatch(
+            Long id,
+            @Nullable String event,
+            MessageState state,
+            @Nullable String reason,
+            String channelKey,
+            String channelTenantId,
+            String tenant,
+            @Nullable String key,
+            Long publishedAt) {
+        public Match match() {
+            return new Match(id, event, state, reason);
+        }
+
+        public ChannelId channel() {
+            return new ChannelId(channelKey, channelTenantId);
+        }
+    }
+
+    /** Returns the oldest matching messages between two row ids, both exclusive. */
+    List<KeyedMatch> keyedMatches(InboxFilter filter, long after, long before, int limit);
+
+    /**
      * Returns the event keys of a channel's recent messages. The query takes the highest message ids, which belong
      * roughly to the newest messages.
      */

@@ -92,8 +92,10 @@
         <include refid="criteria"/>
     </select>
 
-    <sql id="matching">
-        select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_ from ${prefix}FLW_PUBSUB_INBOX i
+    <sql id="matching">select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_ <include refid="fromMatching"/></sql>
+
+    <sql id="fromMatching">
+        from ${prefix}FLW_PUBSUB_INBOX i
         <include refid="inState"/> <include refid="partialIndex"/> <include refid="criteria"/> <include refid="repairable"/>
     </sql>
 
@@ -110,6 +112,16 @@
         <include refid="pubsub.select"/> * from (
             <foreach collection="filter.states" item="s" separator=" union all "><include refid="matching"/></foreach>) m
         order by ID_ + 0 <if test="newest">desc</if> limit #{limit}
+    </select>
+
+    <select id="keyedMatches" resultType="io.github.flowablepubsub.store.OperatorMapper$KeyedMatch" flushCache="true">
+        <include refid="pubsub.select"/> * from (
+            <foreach collection="filter.states" item="s" separator=" union all ">
+                select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.CORRELATION_KEY_,
+                    <include refid="pubsub.micros"><property name="column" value="i.PUBLISHED_AT_"/></include> PUBLISHED_AT_
+                <include refid="fromMatching"/> and i.ID_ + 0 > #{after} and i.ID_ + 0 &lt; #{before}
+            </foreach>) m
+        order by ID_ + 0 limit #{limit}
     </select>
 
     <select id="recentEvents" resultType="string" flushCache="true">

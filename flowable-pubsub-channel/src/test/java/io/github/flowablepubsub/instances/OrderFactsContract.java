@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.operations.CopySearchContract;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

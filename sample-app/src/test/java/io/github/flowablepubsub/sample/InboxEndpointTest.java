@@ -401,6 +401,10 @@ class InboxEndpointTest {
                         .doesNotContain("NO_MATCH"));
             }
 
+            assertThat(ok(app, "/messages/selection?copies=true", null)).contains("NO_MATCH", "deliveredLater");
+            assertThat(ok(app, "/messages/selection?copies=true&before=1", null))
+                    .doesNotContain("NO_MATCH");
+
             List<String> refused = new ArrayList<>(List.of(
                     "/instances/overdue?correlationKey=NOPE",
                     "/instances/waiting?channel=NOPE",

@@ -38,6 +38,9 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
     private static final String PAID = "paid";
     private static final String LOOKED_UP = "lookedUp";
+    private static final String BY_REFERENCE = "payload:reference";
+    private static final String NO_KEY = "none";
+    private static final String RENAMING = "renaming";
     private static final String CHECKED = "checked";
 
     /** The instance waits again after a booking, so that a surplus delivery shows as a second booking. */
@@ -68,14 +71,14 @@ class DoubleBookingPageTest extends ConsoleFixture {
     private static final String EVENT =
             """
             {"key": "%s", "payload": [{"name": "id", "type": "string", "correlationParameter": true},
-              {"name": "reference", "type": "string"}]}
+              {"name": "reference", "type": "string"}, {"name": "note", "type": "string"}]}
             """;
 
     private static final String CHANNEL =
             """
             {"key": "%1$s", "channelType": "inbound", "type": "pubsub", "subscription": "%1$s-sub",
-             "channelEventKeyDetection": {"fixedValue": "%1$s"}, %2$s
-             "policy": {"deduplication": {"key": "payload:reference"}, "expectWithin": "%3$s"}}
+             "channelEventKeyDetection": {"fixedValue": "%5$s"}, %2$s
+             "policy": {"deduplication": {"key": "%4$s"}, "expectWithin": "%3$s"}}
             """;
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
@@ -104,7 +107,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
                 "--flowable.check-process-definitions=false");
         runtime = app.getBean(RuntimeService.class);
         database = app.getBean(JdbcTemplate.class);
-        List.of(PAID, LOOKED_UP).forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
+        List.of(PAID, LOOKED_UP, RENAMING)
+                .forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
         app.getBean(RepositoryService.class)
                 .createDeployment()
                 .addString("paid.bpmn20.xml", MODEL.formatted(PAID, SUBSCRIBES, "manualTask"))
@@ -112,7 +116,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
                 .addString("lookedUp.bpmn20.xml", MODEL.formatted(LOOKED_UP, "", "manualTask"))
                 .addString("paid.event", EVENT.formatted(PAID))
                 .addString("lookedUp.event", EVENT.formatted(LOOKED_UP))
-                .addString("paid.channel", CHANNEL.formatted(PAID, "", "P1D"))
+                .addString("paid.channel", CHANNEL.formatted(PAID, "", "P1D", BY_REFERENCE, PAID))
                 .deploy();
         deployLookup("{\"required\": [\"id\"]}");
         soon().until(() -> inbox.inboundChannels().size() == 2);
@@ -138,7 +142,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
         assertThat(texts(".problems .actions")).containsExactly("Review Discard all");
         look("overview");
         browser.click(By.linkText("Review"));
-        assertThat(dialogOf("Retry all 10")).contains("10 conflicting duplicates", "booked twice");
+        assertThat(dialogOf("Retry all 10")).contains("10 conflicting duplicates", "processed twice");
         assertThat(texts("dialog button:disabled")).containsExactly("Retry 0");
         look("only-conflicts");
         press("Cancel");
@@ -166,8 +170,101 @@ class DoubleBookingPageTest extends ConsoleFixture {
         String result = confirm("were retried");
 
         assertThat(settledBookings()).containsExactlyInAnyOrder("A-1", "A-2", "B-1", "B-2");
-        assertThat(dialog).contains("2 conflicting duplicates", "booked twice", "Retry 2 Cancel");
-        assertThat(result).contains("2 messages were retried. 2 conflicting duplicates were left out.");
+        assertThat(dialog).contains("2 conflicting duplicates", "processed twice", "Retry 2 Cancel");
+        assertThat(result)
+                .contains("2 messages were retried. 2 conflicting duplicates were left out. They stay parked.");
+    }
+
+    @Test
+    void aRetryFromTheOverviewLeavesOutWhatWasSentAgain() throws IOException {
+        parkAndResend(NO_KEY, 20, 10);
+
+        show("/", "Unreadable");
+        String dialog = dialogOf("Retry all");
+        Accessibility.check(browser);
+        look("sent-again");
+        String result = confirm("were retried");
+
+        assertThat(settledBookings()).hasSize(20).doesNotHaveDuplicates();
+        assertThat(dialog)
+                .startsWith("Retry 10 of 20")
+                .contains("Include 10 messages")
+                .doesNotContain("can't tell", "iscard");
+        assertThat(result).contains("10 messages that may have been sent again were left out. They stay parked.");
+        assertThat(inbox.select(InboxFilter.PARKED, false).ids()).hasSize(10);
+        look("sent-again-result");
+    }
+
+    @Test
+    void aRetryOfSelectedRowsCountsOnlyTheirCopies() throws IOException {
+        parkAndResend(NO_KEY, 3, 2);
+
+        show("/messages", "3 messages");
+        List.of("A-0", "A-2").forEach(key -> browser.click(By.cssSelector("[aria-label='Select " + key + "']")));
+        String dialog = dialogOf("Retry 2 selected");
+        confirm("(was|were) retried");
+
+        assertThat(settledBookings()).containsExactly("A-0", "A-1", "A-2");
+        assertThat(dialog).startsWith("Retry 1 of 2 selected");
+    }
+
+    @Test
+    void aRetryOfOneCauseLeavesOutWhatWasSentAgain() throws IOException {
+        deployRenaming(NO_KEY, "/note");
+        for (String order : List.of("B-1", "B-2")) {
+            failures.put(order, new IllegalStateException());
+            begin(PAID, order);
+            publish(RENAMING, body(order, "first"), MessageState.PARKED);
+        }
+        failures.clear();
+        publish(RENAMING, body("B-1", "first"), MessageState.DONE);
+
+        show("/", "IllegalStateException");
+        dialogOf("Retry all");
+        confirm("(was|were) retried");
+
+        assertThat(settledBookings()).containsExactly("B-1", "B-2");
+    }
+
+    @Test
+    void theBoxIncludesFirstInstalmentsButNoMessageThatIsSentAgainDuringTheDialog() throws IOException {
+        parkAndResend(NO_KEY, 2, 0);
+        secondInstalment("A-0");
+
+        show("/messages?reason=UNREADABLE", "2 messages");
+        assertThat(dialogOf("Retry all 2")).contains("Retry 1 Cancel");
+        browser.click(By.name("withDeliveredLater"));
+        publish(RENAMING, body("A-1", "first"), MessageState.DONE);
+        confirm("1 message was retried.*It stays parked");
+
+        assertThat(settledBookings()).containsExactly("A-0", "A-1", "A-0");
+    }
+
+    @Test
+    void aDeduplicationKeyTellsCopiesFromInstalmentsWithoutAWarning() throws IOException {
+        parkAndResend(BY_REFERENCE, 3, 1);
+        secondInstalment("A-1");
+
+        show("/", "Unreadable");
+        assertThat(dialogOf("Retry all")).contains("Retry 3 Cancel").doesNotContain("twice");
+        confirm("3 messages were retried");
+
+        assertThat(settledBookings()).containsExactlyInAnyOrder("A-0", "A-1", "A-1", "A-2");
+    }
+
+    @Test
+    void eachKindOfCopyHasItsBoxAndAMessageWithoutAKeyAWarning() throws IOException {
+        parkAndResend(NO_KEY, 2, 2);
+        replayed("C-1");
+        publish(RENAMING, "{", MessageState.PARKED);
+
+        show("/messages", "4 messages");
+
+        assertThat(dialogOf("Retry all 4")).startsWith("Retry 1 of 4").contains("can't tell whether 1 message");
+        look("all-kinds");
+        browser.click(By.name("withDeliveredLater"));
+        confirm("3 messages were retried. 1 conflicting duplicate was left out");
+        assertThat(settledBookings()).containsOnlyOnce("C-1");
     }
 
     @Test
@@ -210,12 +307,13 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "Retry, UNREADABLE, sent again or entered",
+        "Retry, UNREADABLE, out of order",
+        "Retry, NO_MATCH, entered manually",
         "Retry, NO_CORRELATION_VALUE, out of order",
         "Retry, NO_EVENT_DEFINITION, under another event",
         "Retry, AMBIGUOUS, parked again",
         "Retry, DEAD_LETTERED, nacked",
-        "Retry, PROCESS_FAILED, migrate its running instances",
+        "Retry, PROCESS_FAILED, keep the old version",
         "Retry, IN_WORK, node may have died",
         "Retry, PARKED_BY_OPERATOR, copy of a delivered message",
         "Retry, SUBSCRIPTION_GONE, Discard",
@@ -240,7 +338,9 @@ class DoubleBookingPageTest extends ConsoleFixture {
         look("two-causes");
         failures.clear();
         browser.click(By.cssSelector("[aria-label^='Retry all'][aria-label$=ArithmeticException]"));
-        assertThat(browser.textWith("for the audit trail")).contains("sent again or entered");
+        assertThat(browser.textWith("for the audit trail"))
+                .contains("keep the old version")
+                .doesNotContain("twice");
         confirm("1 message was retried");
 
         assertThat(settledBookings()).containsExactly("B-2");
@@ -344,7 +444,35 @@ class DoubleBookingPageTest extends ConsoleFixture {
                         .formatted(mapping);
         app.getBean(RepositoryService.class)
                 .createDeployment()
-                .addString("lookedUp.channel", CHANNEL.formatted(LOOKED_UP, options, "PT0.001S"))
+                .addString(
+                        "lookedUp.channel", CHANNEL.formatted(LOOKED_UP, options, "PT0.001S", BY_REFERENCE, LOOKED_UP))
+                .deploy();
+    }
+
+    /** A publisher renames a required field, and sends some of the messages again. Then the mapping is fixed. */
+    private void parkAndResend(String deduplication, int parked, int resent) {
+        deployRenaming(deduplication, "/note");
+        for (int i = 0; i < parked; i++) {
+            begin(PAID, "A-" + i);
+            publish(RENAMING, body("A-" + i, "first").replace("note", "remark"), MessageState.PARKED);
+        }
+        IntStream.range(0, resent).forEach(i -> publish(RENAMING, body("A-" + i, "first"), MessageState.DONE));
+        deployRenaming(deduplication, "/note", "/remark");
+    }
+
+    private void secondInstalment(String order) {
+        publish(RENAMING, body(order, "second").replace("P-", "P2-"), MessageState.DONE);
+    }
+
+    private void deployRenaming(String deduplication, String... paths) {
+        String mapping =
+                """
+                "mapping": {"required": ["note"], "fields": {"note": ["%s"]}},
+                """
+                        .formatted(String.join("\", \"", paths));
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("renaming.channel", CHANNEL.formatted(RENAMING, mapping, "P1D", deduplication, PAID))
                 .deploy();
     }
 

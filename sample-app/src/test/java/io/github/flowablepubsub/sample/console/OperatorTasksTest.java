@@ -506,7 +506,7 @@ class OperatorTasksTest extends ConsoleFixture {
         sees("Retry all 2");
         isAccessible("filtered-messages");
         press("Retry all 2");
-        sees("sent again is booked twice.*out of order");
+        sees("sent again is processed twice.*out of order");
         confirm("renamed");
         sees("2 messages were retried");
         soon().until(() ->

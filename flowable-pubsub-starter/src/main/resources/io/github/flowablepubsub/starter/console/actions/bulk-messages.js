@@ -7,10 +7,11 @@ import { ageText } from "../components/filter.js";
 import { errorText } from "../components/loading.js";
 import { NO_UNDO, RESEND_IS_DROPPED } from "../diagnosis/advice.js";
 import { bulkWarnings } from "../diagnosis/bulk-warnings.js";
-import { countMessages, isConflict, isFailing } from "../diagnosis/messages.js";
+import { isFailing } from "../diagnosis/messages.js";
 import { reasonLabel, stateLabel } from "../text/labels.js";
 import { query } from "../text/links.js";
-import { count, phrase } from "../text/phrases.js";
+import { count } from "../text/phrases.js";
+import { askForCopies, loadCopies, withoutCopies } from "./bulk-copies.js";
 import { runInSteps } from "./bulk-progress.js";
 import { confirmChange, mainButton, report } from "./dialog.js";
 
@@ -24,18 +25,18 @@ const BULK = {
  * @param {keyof BULK} action
  * @param {Filter} filter
  */
-export async function changeMatching(action, filter) {
-  try {
+export function changeMatching(action, filter) {
+  return reportingErrors(async () => {
     /** @type {InboxSelection} */
-    const selection = await get("/messages/selection" + query({ ...filter, newest: action === "discard" }));
+    const selection = await get(
+      "/messages/selection" + query({ ...filter, newest: action === "discard", copies: action === "retry" }),
+    );
     if (selection.ids.length === 0) {
       report("Nothing was done: no message that can be changed matches any more.");
     } else {
       await confirmAndRun(action, filter, selection, describe(selection.ids.length, filter));
     }
-  } catch (error) {
-    report(`Nothing was done: ${errorText(error)}`);
-  }
+  });
 }
 
 /**
@@ -47,7 +48,8 @@ export function changeSelected(action, filter, messages) {
   const ids = messages.map(({ id }) => id).toSorted((a, b) => (action === "discard" ? b - a : a - b));
   const kinds = Map.groupBy(messages, ({ event, state, reason }) => JSON.stringify([event, state, reason]));
   const counts = [...kinds.values()].map((same) => ({ ...same[0], messages: same.length }));
-  return confirmAndRun(action, filter, { ids, counts, complete: true }, count(ids.length, "selected message"));
+  const what = count(ids.length, "selected message");
+  return reportingErrors(() => confirmAndRun(action, filter, { ids, counts, complete: true }, what));
 }
 
 /**
@@ -58,7 +60,13 @@ export function changeSelected(action, filter, messages) {
 export function changeGroup(action, { channel, channelTenant = "", state, reason, activity, ids }) {
   const filter = { channel, channelTenant, state, reason };
   const selection = { ids: action === "discard" ? ids.toReversed() : ids, counts: [], complete: true };
-  return confirmAndRun(action, filter, selection, describe(ids.length, filter) + (activity ? `, at ${activity}` : ""));
+  const what = describe(ids.length, filter) + (activity ? `, at ${activity}` : "");
+  return reportingErrors(() => confirmAndRun(action, filter, selection, what));
+}
+
+/** @param {() => Promise<void>} operation fails only before it has changed a message */
+function reportingErrors(operation) {
+  return operation().catch((error) => report(`Nothing was done: ${errorText(error)}`));
 }
 
 /**
@@ -88,10 +96,11 @@ function describe(
 /**
  * @param {keyof BULK} action
  * @param {Filter} filter
- * @param {InboxSelection} selection
+ * @param {InboxSelection | RetrySelection} selection
  * @param {string} what
  */
-async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
+async function confirmAndRun(action, filter, selection, what) {
+  const { ids, counts, complete } = selection;
   const [name, effect, done] = BULK[action];
   const rows = counts.map(({ messages, event = "unknown event", state, reason }) => [
     count(messages, "message"),
@@ -100,12 +109,14 @@ async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
   ]);
   const button = mainButton(`${name} ${count(ids.length)}`);
   const title = el("span", {}, `${name} ${what}?`);
-  const conflicts = action === "retry" ? countMessages(counts.filter(isConflict)) : 0;
+  const copies = action === "retry" && ("copies" in selection ? selection.copies : await loadCopies(ids, filter));
   const kinds = counts.length > 0 ? counts : [{ state: filter.state ?? "", reason: filter.reason }];
-  const warnings = bulkWarnings(action, kinds).map((warning) => el("li", {}, warning));
+  const warnings = bulkWarnings(action, kinds, copies ? copies.unchecked.length : 0).map((warning) =>
+    el("li", {}, warning),
+  );
   const content = [
     rows.length > 0 && table("Affected messages", ["Count", "Event", "State"], rows),
-    conflicts > 0 && askForConflicts(conflicts, ids.length, { title, button, what }),
+    copies && askForCopies(copies, ids.length, { title, button, what }),
     el(
       "p",
       {},
@@ -119,67 +130,13 @@ async function confirmAndRun(action, filter, { ids, counts, complete }, what) {
   if (!answer) {
     return;
   }
-  const { withConflicts, ...given } = answer;
-  let chosen;
-  try {
-    chosen = action === "retry" && !withConflicts ? await withoutConflicts(ids, filter) : ids;
-  } catch (error) {
-    report(`Nothing was done: ${errorText(error)}`);
-    return;
-  }
-  const left = ids.length - chosen.length;
-  const note = left > 0 ? ` ${count(left, "conflicting duplicate")} ${left === 1 ? "was" : "were"} left out.` : "";
+  const { chosen, note } = copies ? await withoutCopies(ids, filter, copies, answer) : { chosen: ids, note: "" };
   // A message is skipped if it has meanwhile moved to a state that the operator was not shown.
   const state = [...new Set(counts.map((each) => each.state))].join() || filter.state;
   await runInSteps(
     "/" + action,
     chosen,
-    { ...given, ...filter, channel: filter.channel ?? "*", state },
+    { why: answer.why, actor: answer.actor, ...filter, channel: filter.channel ?? "*", state },
     { label: `${name} ${what}`, thing: "message", done, note },
   );
-}
-
-/**
- * The box that includes conflicts in a retry. The dialog's title and button count only what is retried.
- * @param {number} conflicts
- * @param {number} total
- * @param {{ title: HTMLElement, button: HTMLButtonElement, what: string }} dialog
- */
-function askForConflicts(conflicts, total, { title, button, what }) {
-  const change = () => {
-    const retried = box.checked ? total : total - conflicts;
-    title.textContent = `Retry ${box.checked ? "" : count(retried) + " of "}${what}?`;
-    button.textContent = `Retry ${count(retried)}`;
-    button.disabled = retried === 0;
-  };
-  /** @type {HTMLInputElement} */
-  const box = el("input", { type: "checkbox", name: "withConflicts", change });
-  change();
-  return [
-    el(
-      "p",
-      { class: "notice" },
-      phrase`Conflicts are left out unless you tick the box. A retried conflict is delivered even if its copy was,
-        so the event may be booked twice.`,
-    ),
-    el("label", { class: "check" }, box, el("span", {}, `Include ${count(conflicts, "conflicting duplicate")}`)),
-  ];
-}
-
-/**
- * Queries the conflicts anew, because a parked message can become one while the dialog is open.
- * @param {number[]} ids
- * @param {Filter} filter
- */
-async function withoutConflicts(ids, filter) {
-  if (filter.reason && filter.reason !== "DUPLICATE_CONFLICT") {
-    return ids;
-  }
-  /** @type {InboxSelection} */
-  const found = await get("/messages/selection" + query({ ...filter, state: "PARKED", reason: "DUPLICATE_CONFLICT" }));
-  if (!found.complete) {
-    throw new Error("there are too many conflicts to leave them out. Filter the list by another reason.");
-  }
-  const conflicts = new Set(found.ids);
-  return ids.filter((id) => !conflicts.has(id));
 }

@@ -1,23 +1,21 @@
 /** The warnings of a bulk dialog. Its operator has not seen the messages' pages, so it warns of what they do. */
 import { reasonLabel } from "../text/labels.js";
-import { bold } from "../text/phrases.js";
+import { bold, count, phrase } from "../text/phrases.js";
 import { MIGRATE } from "./advice.js";
-import { isConflict } from "./messages.js";
 
-const SENT_AGAIN =
-  "A message that was sent again or entered meanwhile may be booked twice. If in doubt, check its page.";
 const REORDERED = "Messages that were stored without a key can be delivered out of order.";
 
 /** @type {Record<"retry" | "discard", Record<string, string>>} */
 const BY_REASON = {
   retry: {
     AMBIGUOUS: "A message is parked again if several receivers still wait for it.",
+    NO_MATCH: "If one was entered manually before it arrived, it may be processed twice.",
     UNREADABLE: REORDERED,
     NO_CORRELATION_VALUE: REORDERED,
     NO_EVENT_DEFINITION:
       "First discard messages whose copy under another event has reached, or can still reach, their instance.",
     DEAD_LETTERED: "A retry delivers these messages here. First find out why their consumer nacked them.",
-    FILTERED: `Without a deduplication key, a message that was sent again is booked twice. ${REORDERED}`,
+    FILTERED: `Without a deduplication key, a message that was sent again is processed twice. ${REORDERED}`,
     PROCESS_FAILED: MIGRATE,
     IN_WORK: "A node may have died during their delivery. Check whether the process caused that.",
     PARKED_BY_OPERATOR: "One may be a copy of a delivered message. The audit trail says why each was parked.",
@@ -33,9 +31,10 @@ const BY_REASON = {
 /**
  * @param {"retry" | "discard"} action
  * @param {{ state: string, reason?: string }[]} kinds of the affected messages
+ * @param {number} [unchecked] how many of them may have a copy that the inbox can't find
  * @returns {Phrase[]}
  */
-export function bulkWarnings(action, kinds) {
+export function bulkWarnings(action, kinds, unchecked = 0) {
   const texts = BY_REASON[action];
   // An open message with the reason IN_WORK is simply being delivered.
   const reasons = new Set(
@@ -44,8 +43,7 @@ export function bulkWarnings(action, kinds) {
   const warnings = [...reasons]
     .filter((reason) => Object.hasOwn(texts, reason))
     .map((reason) => [bold(`${reasonLabel(reason)}: `), texts[reason]]);
-  const mayBeSentAgain = kinds.some(
-    (kind) => (kind.state === "PARKED" && !isConflict(kind)) || kind.reason === "NO_MATCH",
-  );
-  return action === "retry" && mayBeSentAgain ? [SENT_AGAIN, ...warnings] : warnings;
+  const sentAgain = phrase`The console can't tell whether ${count(unchecked, "message")}, without a key or too old,
+    ${unchecked === 1 ? "was" : "were"} sent again. Ask the publisher first, or an event may be processed twice.`;
+  return unchecked > 0 ? [sentAgain, ...warnings] : warnings;
 }

@@ -1,0 +1,155 @@
+package io.github.flowablepubsub.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.QueryLimits;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which messages of a selection may be copies. The lab needs the channel {@code completions}. */
+public interface CopySearchContract {
+    Lab lab();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            # other is stored | parked message | other message | may be a copy
+            later   | ATTEMPTS_ = 1 | ATTEMPTS_ = 1 | true
+            later   | ATTEMPTS_ = 1 | PUBLISHED_AT_ = timestamp '2020-01-01 00:00:00' | true
+            earlier | ATTEMPTS_ = 1 | ATTEMPTS_ = 1 | false
+            earlier | PUBLISHED_AT_ = timestamp '2020-01-01 00:00:00' | ATTEMPTS_ = 1 | true
+            later   | ATTEMPTS_ = 1 | CHANNEL_KEY_ = 'removed' | true
+            later   | CHANNEL_KEY_ = 'removed' | ATTEMPTS_ = 1 | true
+            later   | ATTEMPTS_ = 1 | DEDUP_KEY_ = 'of an earlier policy' | true
+            later   | ATTEMPTS_ = 1 | EVENT_KEY_ = 'other' | false
+            later   | ATTEMPTS_ = 1 | CORRELATION_KEY_ = upper(CORRELATION_KEY_) | false
+            later   | ATTEMPTS_ = 1 | STATE_ = 'DISCARDED' | false
+            later   | ATTEMPTS_ = 1 | REASON_ = 'FILTERED' | false
+            later   | ATTEMPTS_ = 1 | TENANT_ID_ = 'south' | true
+            later   | TENANT_ID_ = 'north' | ATTEMPTS_ = 1 | true
+            later   | TENANT_ID_ = 'north' | TENANT_ID_ = 'north' | true
+            later   | TENANT_ID_ = 'north' | TENANT_ID_ = 'south' | false
+            """)
+    default void copiesAreThoseThatTheMessagesPageNames(String stored, String ofParked, String ofOther, boolean copy) {
+        List<String> key = List.of("copy-" + UUID.randomUUID());
+        boolean later = stored.equals("later");
+        long first = insert("completions", later ? "PARKED" : "DONE", key);
+        long second = insert("completions", later ? "DONE" : "PARKED", key);
+        long parked = update(later ? first : second, ofParked);
+        update(later ? second : first, ofOther);
+
+        assertThat(copies(parked, parked).deliveredLater().contains(parked))
+                .isEqualTo(inbox().diagnose(parked).orElseThrow().mayRepeat() != null)
+                .isEqualTo(copy);
+    }
+
+    @Test
+    default void copiesAreLeftToDeduplicationOnlyIfItWouldRecogniseThem() {
+        lab().server.createSubscription("keyed-sub", lab().server.createTopic("keyed"));
+        lab().deployMessageReceiver("keyed");
+        String names =
+                """
+                , "correlation": {"processDefinitionKey": "keyed", "variable": "auftragId",
+                  "messageNames": {"orderCompleted": "OrderCompleted", "synonym": "OrderCompleted"}}
+                """;
+        String channel = Models.channel(
+                "keyed",
+                "keyed-sub",
+                "{\"deduplication\": {\"key\": \"correlationKey\"}}",
+                "{\"jsonField\": \"type\"}",
+                names);
+        lab().node.deployEvents(Map.of("synonym.event", Models.event("synonym"), "keyed.channel", channel));
+        Lab.eventually("deployed", () -> inbox().inboundChannels().contains(new ChannelId("keyed", "")));
+
+        long recognised = followed("keyed", "DEDUP_KEY_ = 'k'");
+        long beforeTheKey = followed("keyed", "DEDUP_KEY_ = null");
+        long elsewhere = followed("keyed", "DEDUP_KEY_ = 'k', CHANNEL_KEY_ = 'removed'");
+        long synonym = followed("keyed", "DEDUP_KEY_ = 'k', EVENT_KEY_ = 'synonym'");
+        long conflict = update(followed("keyed", "DEDUP_KEY_ = null"), "REASON_ = 'DUPLICATE_CONFLICT'");
+        long keyless = update(followed("keyed", "DEDUP_KEY_ = 'k'"), "CORRELATION_KEY_ = null");
+
+        assertThat(copies(recognised, keyless))
+                .isEqualTo(new InboxSelection.Copies(
+                        List.of(conflict), List.of(beforeTheKey, elsewhere, synonym), List.of()));
+    }
+
+    @Test
+    default void copiesOfKeylessAndOldMessagesAreUnknown() {
+        List<String> key = List.of("unchecked");
+        long keyless = update(insert("completions", "PARKED", key), "CORRELATION_KEY_ = null, EVENT_KEY_ = null");
+        long old = update(insert("completions", "PARKED", key), "PUBLISHED_AT_ = timestamp '2020-01-01 00:00:00'");
+        long recent = insert("completions", "PARKED", key);
+
+        assertThat(copies(keyless, recent).unchecked()).containsExactly(keyless, old);
+        assertThat(copies(keyless, keyless).unchecked()).containsExactly(keyless);
+        assertThat(copies(old, recent).unchecked()).containsExactly(old);
+    }
+
+    /** The table is scanned, unless many messages of other keys were delivered too. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    default void copiesAreFoundBeyondTheKeysOfOneQuery(boolean manyOthers) {
+        List<String> keys = IntStream.rangeClosed(0, QueryLimits.of("operations.CopySearch.KEYS_PER_QUERY"))
+                .mapToObj(i -> "resent-" + i)
+                .toList();
+        long first = insert("resent", "DONE", keys.subList(0, 2));
+        long last = insert("resent", "PARKED", keys);
+        update(first, "PUBLISHED_AT_ = timestamp '2037-01-01 00:00:00'");
+        insert("resent", "DONE", Collections.nCopies(manyOthers ? keys.size() + 10 : 1, "resent-other"));
+        insert("resent", "DONE", keys.subList(2, keys.size()));
+
+        assertThat(copies(first, last).deliveredLater()).as("all but the first").hasSize(keys.size() - 1);
+        lab().inbox.sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = 'resent'");
+    }
+
+    private PubSubInboxService inbox() {
+        return lab().node.pubsub.inbox();
+    }
+
+    private InboxSelection.Copies copies(long first, long last) {
+        return Objects.requireNonNull(inbox().selectWithCopies(InboxFilter.UNFINISHED, first - 1, last + 1)
+                .copies());
+    }
+
+    /** Returns the row of a parked message that is followed by a delivered one with these columns. */
+    private long followed(String channel, String columns) {
+        List<String> key = List.of("copy-" + UUID.randomUUID());
+        long parked = insert(channel, "PARKED", key);
+        update(insert(channel, "DONE", key), columns);
+        return parked;
+    }
+
+    /** Inserts a message for each key, and returns the last row. */
+    private long insert(String channel, String state, List<String> keys) {
+        String values = keys.stream()
+                .map(key ->
+                        "('%s', '%s', '%s', '%s', 'orderCompleted', 'hash', 'lane', '{}', current_timestamp, current_timestamp)"
+                                .formatted(channel, UUID.randomUUID(), key, state))
+                .collect(Collectors.joining(", "));
+        lab().inbox
+                .sql("insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, CORRELATION_KEY_, STATE_, EVENT_KEY_,"
+                        + " BODY_HASH_, ORDER_KEY_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) values " + values);
+        return lab().inbox.count("select max(ID_) from FLW_PUBSUB_INBOX");
+    }
+
+    private long update(long row, String columns) {
+        lab().inbox.sql("update FLW_PUBSUB_INBOX set " + columns + " where ID_ = " + row);
+        return row;
+    }
+}

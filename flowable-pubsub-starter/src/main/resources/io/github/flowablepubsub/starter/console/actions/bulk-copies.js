@@ -1,0 +1,94 @@
+/** Leaves the parked messages that may be copies out of a bulk retry, unless the operator includes them. */
+import { get } from "../api/requests.js";
+import { el } from "../components/dom.js";
+import { query } from "../text/links.js";
+import { count, phrase } from "../text/phrases.js";
+
+/** @type {{ list: keyof Copies, box: string, name: (number: number) => string, risk: Phrase }[]} */
+const KINDS = [
+  {
+    list: "conflicts",
+    box: "withConflicts",
+    name: (number) => count(number, "conflicting duplicate"),
+    risk: phrase`Conflicts are left out unless you tick the box. A retried conflict is delivered even if its copy was,
+      so the event may be processed twice.`,
+  },
+  {
+    list: "deliveredLater",
+    box: "withDeliveredLater",
+    name: (number) => `${count(number, "message")} that may have been sent again`,
+    risk: phrase`A message is left out if a later one with its event and key was delivered. Tick the box only if they
+      are separate events, or the event is processed twice.`,
+  },
+];
+
+/**
+ * @param {number[]} ids in ascending order
+ * @param {Filter} filter
+ * @returns {Promise<Copies>}
+ */
+export async function loadCopies(ids, filter) {
+  const range = { after: ids[0] - 1, before: ids[ids.length - 1] + 1 };
+  /** @type {RetrySelection} */
+  const { copies, complete } = await get(
+    "/messages/selection" + query({ ...filter, ...range, state: "PARKED", copies: true }),
+  );
+  if (!complete) {
+    throw new Error("too many messages are parked to check them for copies. Narrow the filter.");
+  }
+  const selected = new Set(ids);
+  /** @param {number[]} rows */
+  const among = (rows) => rows.filter((id) => selected.has(id));
+  return {
+    conflicts: among(copies.conflicts),
+    deliveredLater: among(copies.deliveredLater),
+    unchecked: among(copies.unchecked),
+  };
+}
+
+/**
+ * A box for each kind of copies that the selection has. The dialog's title and button count only what is retried.
+ * @param {Copies} copies
+ * @param {number} total
+ * @param {{ title: HTMLElement, button: HTMLButtonElement, what: string }} dialog
+ */
+export function askForCopies(copies, total, { title, button, what }) {
+  const choices = KINDS.filter(({ list }) => copies[list].length > 0).map((kind) => ({
+    ...kind,
+    number: copies[kind.list].length,
+    input: el("input", { type: "checkbox", name: kind.box, change }),
+  }));
+  function change() {
+    const retried = choices.reduce((rest, { input, number }) => (input.checked ? rest : rest - number), total);
+    title.textContent = `Retry ${retried === total ? "" : count(retried) + " of "}${what}?`;
+    button.textContent = `Retry ${count(retried)}`;
+    button.disabled = retried === 0;
+  }
+  change();
+  return choices.map(({ risk, input, name, number }) => [
+    el("p", { class: "notice" }, risk),
+    el("label", { class: "check" }, input, el("span", {}, `Include ${name(number)}`)),
+  ]);
+}
+
+/**
+ * The messages to retry, and a note on the others. It queries the copies anew, because more can arise while the dialog
+ * is open. A ticked box includes only those that it has counted.
+ * @param {number[]} ids
+ * @param {Filter} filter
+ * @param {Copies} counted
+ * @param {Record<string, string>} answer the dialog's values
+ */
+export async function withoutCopies(ids, filter, counted, answer) {
+  const current = await loadCopies(ids, filter);
+  const chosen = new Set(ids);
+  const notes = KINDS.map(({ list, box, name }) => {
+    const included = new Set(answer[box] ? counted[list] : []);
+    [...counted[list], ...current[list]].filter((id) => !included.has(id)).forEach((id) => chosen.delete(id));
+    const left = current[list].filter((id) => !included.has(id)).length;
+    return left === 0
+      ? ""
+      : ` ${name(left)} ${left === 1 ? "was left out. It stays" : "were left out. They stay"} parked.`;
+  });
+  return { chosen: [...chosen], note: notes.join("") };
+}
