@@ -271,7 +271,7 @@ public interface ProgressMapper {
     record EmptyScope(String instance, String definition, @Nullable String root) {}
 
     /**
-     * Returns the running process instances and sub-processes that have neither a token nor a job, newest instance first.
+     * Returns the running process instances and sub-processes that have neither a token nor a job, newest first.
      *
      * @param instances null for all instances
      * @param subProcesses the sub-processes to check, as {@code definition|subProcess}

@@ -359,27 +359,33 @@
     <!-- A generic plan would search a plain list of parameters from its start for each row. A subquery is hashed. -->
     <sql id="longList" databaseId="postgres">(values <foreach collection="${list}" item="v" separator=",">(#{v})</foreach>)</sql>
 
-    <!-- One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. -->
+    <!--
+        One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. The inner
+        limit makes the database drop the scopes that have a token first, instead of looking for the jobs of all.
+    -->
     <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
-        select e.ID_, e.PROC_DEF_ID_, <include refid="root"/>
-        from ${prefix}ACT_RU_EXECUTION s join ${prefix}ACT_RU_EXECUTION e on e.ID_ = s.PROC_INST_ID_
-        where coalesce(s.SUSPENSION_STATE_, 1) != 2
-            <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
-            and (s.PARENT_ID_ is null
-                <if test="subProcesses.size() > 0">
-                    or <include refid="isRunningSubProcess"/> and concat(s.PROC_DEF_ID_, '|', s.ACT_ID_)
-                        in <include refid="longList"><property name="list" value="subProcesses"/></include>
-                </if>)
-            and not exists (
-                select 1 from ${prefix}ACT_RU_EXECUTION c where c.PARENT_ID_ = s.ID_ and c.IS_EVENT_SCOPE_ is not true
-                <if test="boundaryEvents.size() > 0">
-                    and concat_ws('|', s.PROC_DEF_ID_, s.ACT_ID_, c.ACT_ID_)
-                        not in <include refid="longList"><property name="list" value="boundaryEvents"/></include>
-                </if>)
+        select s.PROC_INST_ID_, s.PROC_DEF_ID_,
+            (select <include refid="root"/> from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) ROOT_
+        from (
+            select s.ID_, s.PARENT_ID_, s.SUPER_EXEC_, s.PROC_INST_ID_, s.PROC_DEF_ID_, s.ACT_ID_, s.START_TIME_
+            from ${prefix}ACT_RU_EXECUTION s
+            where (s.PARENT_ID_ is null or <include refid="isRunningSubProcess"/>) and coalesce(s.SUSPENSION_STATE_, 1) != 2
+                <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
+                and not exists (
+                    select 1 from ${prefix}ACT_RU_EXECUTION c where c.PARENT_ID_ = s.ID_ and c.IS_EVENT_SCOPE_ is not true
+                    <if test="boundaryEvents.size() > 0">
+                        and (s.PARENT_ID_ is null or concat_ws('|', s.PROC_DEF_ID_, s.ACT_ID_, c.ACT_ID_)
+                            not in <include refid="longList"><property name="list" value="boundaryEvents"/></include>)
+                    </if>)
+            limit 2147483647) s
+        where (s.PARENT_ID_ is null
+            <if test="subProcesses.size() > 0">
+                or concat(s.PROC_DEF_ID_, '|', s.ACT_ID_) in <include refid="longList"><property name="list" value="subProcesses"/></include>
+            </if>)
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_TIMER_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_DEADLETTER_JOB"/></include>
-        order by e.START_TIME_ desc, e.ID_ limit #{limit}
+        order by s.START_TIME_ desc, s.ID_ limit #{limit}
     </select>
 </mapper>
