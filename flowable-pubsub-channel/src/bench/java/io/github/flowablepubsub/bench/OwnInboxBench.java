@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.bench;
+package io.github.flowablepubsub.fixture;
 
 import io.github.flowablepubsub.bench.EndToEndBench.Contender;
 import java.util.List;
@@ -7,9 +7,9 @@ import java.util.List;
  * Measures the throughput of a channel with a look-up, beside the same listener behind a hand-written inbox. That inbox
  * runs in two forms: with one message per transaction, and with up to ten.
  */
-final class OwnInboxBench {
+final class OwnInboxFixture {
 
-    private OwnInboxBench() {}
+    private OwnInboxFixture() {}
 
     static Report run(Postgres server) throws Exception {
         try (Scenario scenario = new Scenario(server);

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
+import io.github.flowablepubsub.lab.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.StatementCost;
 import io.github.flowablepubsub.store.EngineMapper;
-import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.store.VariableValue;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
@@ -36,19 +36,19 @@ class MessageCostTest {
     @Test
     void theDocumentedIndexKeepsTheCostOfFindingAReceiverIndependentOfTheInstanceCount() throws IOException {
         assertThat(Files.readString(Path.of("../docs/modelling.md"))).contains(INDEX);
-        try (InboxBench bench = new InboxBench(TestDatabase.POSTGRES)) {
-            bench.node.deployProcess(
+        try (InboxFixture fixture = new InboxFixture(TestDatabase.POSTGRES)) {
+            fixture.node.deployProcess(
                     Models.withMessage("p", Models.chainOf(Models.catchMessage("w"), Models.userTask("t"))));
-            StatementCost cost = new StatementCost(bench);
-            String instance = start(bench, 0, FEW);
+            StatementCost cost = new StatementCost(fixture);
+            String instance = start(fixture, 0, FEW);
             long few = lookUp(cost);
             long wakeUp = wakeUp(cost, instance);
-            start(bench, FEW, MANY);
-            bench.inbox.sql("analyze");
+            start(fixture, FEW, MANY);
+            fixture.inbox.sql("analyze");
             long many = lookUp(cost);
             long wakeUpAmongMany = wakeUp(cost, instance);
-            bench.inbox.sql(INDEX);
-            bench.inbox.sql("analyze");
+            fixture.inbox.sql(INDEX);
+            fixture.inbox.sql("analyze");
             long indexed = lookUp(cost);
             System.out.printf(
                     "Look-up of a plain message: %d buffers with %d instances, %d with %d, %d with the index; wake-up %d, %d%n",
@@ -59,10 +59,10 @@ class MessageCostTest {
         }
     }
 
-    private static String start(InboxBench bench, int from, int to) {
+    private static String start(InboxFixture fixture, int from, int to) {
         String last = "";
         for (int i = from; i < to; i++) {
-            last = bench.node
+            last = fixture.node
                     .engine
                     .getRuntimeService()
                     .startProcessInstanceByKey("p", Map.of("auftragId", "k" + i, "other", "x" + i))

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -45,14 +44,6 @@ class RemovalTest {
     @AfterAll
     void stop() {
         server.close();
-    }
-
-    private static String snippet(String marker) throws IOException {
-        Matcher matcher = Pattern.compile(
-                        "<!-- " + Pattern.quote(marker) + " -->\n```\\w+\n(.*?)\n```\n", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/upgrading.md")));
-        assertThat(matcher.find()).as(marker).isTrue();
-        return matcher.group(1);
     }
 
     private static void run(Database database, String statements) {
@@ -116,18 +107,18 @@ class RemovalTest {
         assertThatThrownBy(() -> withoutJar(database).close())
                 .hasStackTraceContaining("channel model type was found pubsub");
 
-        String one = snippet("sql: undeploy");
+        String one = Manual.block("docs/upgrading.md", "sql: undeploy");
         run(database, one);
         try (Node node = Node.start(database, Node.settings(server.endpoint()))) {
             assertThat(node.pubsub.consumers())
                     .singleElement()
                     .satisfies(consumer -> assertThat(consumer.channel().key()).isEqualTo("other"));
-            run(database, snippet("sql: discard"));
+            run(database, Manual.block("docs/upgrading.md", "sql: discard"));
             assertThat(new InboxTable(database).rows("STATE_ <> 'DISCARDED'")).isEmpty();
         }
 
         run(database, one.replaceAll(" AND (C\\.)?KEY_ = '\\w+'", ""));
-        run(database, snippet("sql: remove"));
+        run(database, Manual.block("docs/upgrading.md", "sql: remove"));
         assertThat(new InboxTable(database).count("select count(*) from ACT_GE_BYTEARRAY where NAME_ like '%stack%'"))
                 .isZero();
         ProcessEngine engine = withoutJar(database);
@@ -146,7 +137,7 @@ class RemovalTest {
     void theDocumentedCodeUndeploysThePluginsChannels() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/github/flowablepubsub/engine/RemovalTest.java"));
         assertThat(source.replaceAll("\\s+", ""))
-                .contains(snippet("java: undeploy").replaceAll("\\s+", ""));
+                .contains(Manual.block("docs/upgrading.md", "java: undeploy").replaceAll("\\s+", ""));
         Database database = TestDatabase.H2.create();
         used(database, "java");
         ProcessEngine engine = switchedOff(database);

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** Reads the code blocks of the README and the manual. Pages are named by their path in the repository. */
+/**
+ * Reads the code blocks of the README and the manual. Pages are named by their path in the repository.
+ *
+ * <p>The sample's build compiles this file too, so it may use only the JDK.
+ */
 public final class Manual {
     private static final Pattern BLOCK = Pattern.compile(
             "(?:<!-- ([^\n>]+) -->\\s*)?^( *)```(\\w*)\n(.*?)\n *```$", Pattern.DOTALL | Pattern.MULTILINE);
@@ -18,8 +22,9 @@ public final class Manual {
      *
      * @param marker the text of the comment before it, such as {@code sql: repair}; empty if it has none
      * @param text its lines, without the indentation of a surrounding list, and without a final line break
+     * @param offset where the block, or its marker, begins in the Markdown
      */
-    public record Block(String marker, String language, String text) {}
+    public record Block(String marker, String language, String text, int offset) {}
 
     private Manual() {}
 
@@ -43,7 +48,16 @@ public final class Manual {
                 .map(found -> new Block(
                         Objects.requireNonNullElse(found.group(1), ""),
                         found.group(3),
-                        found.group(4).replaceAll("(?m)^" + found.group(2), "")))
+                        found.group(4).replaceAll("(?m)^" + found.group(2), ""),
+                        found.start()))
+                .toList();
+    }
+
+    /** Returns the text of each block in this language. */
+    public static List<String> codeIn(String markdown, String language) {
+        return blocksIn(markdown).stream()
+                .filter(block -> block.language().equals(language))
+                .map(Block::text)
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.lab;
 
-import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,15 +22,15 @@ import org.flowable.common.engine.impl.db.DbSqlSession;
  */
 public final class StatementCost {
 
-    private final InboxBench bench;
+    private final InboxFixture fixture;
 
-    public StatementCost(InboxBench bench) {
-        this.bench = bench;
+    public StatementCost(InboxFixture fixture) {
+        this.fixture = fixture;
     }
 
     /** Runs a mapper's statement with these parameters and returns its cost. */
     public long of(Class<?> mapper, String statement, Object parameter) {
-        return bench.call(session -> {
+        return fixture.call(session -> {
             SqlSession sql = Objects.requireNonNull(Context.getCommandContext())
                     .getSession(DbSqlSession.class)
                     .getSqlSession();
@@ -46,7 +46,7 @@ public final class StatementCost {
     private long cost(Connection connection, MappedStatement mapped, Object parameter) throws SQLException {
         BoundSql bound = mapped.getBoundSql(parameter);
         return of(
-                bench.database.kind(),
+                fixture.database.kind(),
                 connection,
                 bound.getSql(),
                 mapped.getLang().createParameterHandler(mapped, parameter, bound)::setParameters);

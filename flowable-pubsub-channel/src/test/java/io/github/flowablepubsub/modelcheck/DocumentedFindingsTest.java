@@ -11,6 +11,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.receives;
 import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class DocumentedFindingsTest extends SharedShop {
     void eachFindingsDocumentedExampleRaisesIt_andTheDocumentedFixClearsIt(ModelFinding.Code code) throws IOException {
         String page = Files.readString(Path.of("../docs/model-check.md"));
         String section = page.substring(page.indexOf("### `" + code + "`"));
-        String diff = section.split("```(diff)?\n", -1)[1];
+        String diff = Manual.codeIn(section, "diff").get(0);
 
         deploy(code, version(diff, "+"));
         boolean isHint =

@@ -3,13 +3,13 @@ package io.github.flowablepubsub.modelcheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.Manual;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.flowable.bpmn.converter.BpmnXMLConverter;
 import org.junit.jupiter.api.Test;
@@ -18,8 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No model that users may copy gets the hint {@code SHARED_VARIABLE}. */
 class DocumentedModelsTest {
-
-    private static final Pattern XML_BLOCK = Pattern.compile("(?s)```xml\n(.*?)```");
 
     @ParameterizedTest
     @ValueSource(strings = {"docs", "sample-app/src/main", "tutorial/src/main"})
@@ -60,7 +58,7 @@ class DocumentedModelsTest {
     }
 
     private static List<String> blocks(String page) {
-        return XML_BLOCK.matcher(page).results().map(block -> block.group(1)).toList();
+        return Manual.codeIn(page, "xml");
     }
 
     private static List<String> shared(String xml) {

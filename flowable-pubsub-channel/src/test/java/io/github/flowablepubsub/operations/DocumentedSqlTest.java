@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,11 +44,11 @@ class DocumentedSqlTest {
         }
     }
 
-    static Page page() throws IOException {
-        Matcher matcher = Pattern.compile("<!-- sql: ([a-z-]+) -->\n```sql\n(.*?)\n```\n", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/troubleshooting.md"))
-                        + Files.readString(Path.of("../docs/operations.md")));
-        return new Page(matcher.results().collect(Collectors.toMap(found -> found.group(1), found -> found.group(2))));
+    static Page page() {
+        return new Page(Stream.of("docs/troubleshooting.md", "docs/operations.md")
+                .flatMap(page -> Manual.blocks(page).stream())
+                .filter(block -> block.marker().startsWith("sql: "))
+                .collect(Collectors.toMap(block -> block.marker().substring("sql: ".length()), Manual.Block::text)));
     }
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.InboxFixture;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -27,15 +27,15 @@ import org.junit.jupiter.api.Test;
 /** The queries with which operators list and count messages. */
 public interface InboxQueryContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     private PubSubInboxService service() {
-        return bench().node.pubsub.inbox();
+        return fixture().node.pubsub.inbox();
     }
 
     private long stored(ChannelId channel, String id, String set) {
-        long row = bench().stored(channel, id, "k-" + id, "e");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set " + set + " where ID_ = " + row);
+        long row = fixture().stored(channel, id, "k-" + id, "e");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set " + set + " where ID_ = " + row);
         return row;
     }
 
@@ -47,7 +47,7 @@ public interface InboxQueryContract {
 
     @Test
     default void eachFilterCriterionNarrowsTheResult() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         long open = stored(channel, "o", "ATTEMPTS_ = 2");
         long old = stored(
                 channel,
@@ -58,7 +58,7 @@ public interface InboxQueryContract {
         long mended = stored(channel, "q", "STATE_ = 'PARKED', REASON_ = 'von Hand', LAST_ERROR_ = '50 of its lost'");
         InboxFilter all = InboxFilter.UNFINISHED.withChannel(channel.key());
         assertThat(find(all)).containsExactly(open, old, mended);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set CORRELATION_KEY_ = null where ID_ = " + mended);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set CORRELATION_KEY_ = null where ID_ = " + mended);
         for (boolean withoutKey : List.of(false, true)) {
             InboxFilter recent = new InboxFilter(
                     all.states(), null, null, null, null, null, null, null, null, Duration.ofDays(2), withoutKey);
@@ -85,7 +85,7 @@ public interface InboxQueryContract {
 
     @Test
     default void theErrorTextMatchesAsIfThereWereNoFrames() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         String error = "Given up: Stack trace:\n\tat com.shop.Billing.book(Billing.java:42)\n\t... 7 more\nError:"
                 + " a.Failure at activity pay ‖ Refused\n\tat the bank\nError: 51";
         long failed = stored(channel, "f", "LAST_ERROR_ = '" + error + "'");
@@ -111,7 +111,7 @@ public interface InboxQueryContract {
 
     @Test
     default void eachPageContinuesWhereThePreviousOneEnded_inBothDirections() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<Long> rows = new ArrayList<>();
         for (int i = 0; i < 7; i++) {
             rows.add(stored(channel, "m" + i, i % 2 == 0 ? "STATE_ = 'PARKED'" : "STATE_ = 'WAITING'"));
@@ -140,7 +140,7 @@ public interface InboxQueryContract {
 
     @Test
     default void aMessageIsLoadedWithoutItsBodyUnlessThatIsRequested() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         long row = stored(
                 channel,
                 "m",
@@ -154,7 +154,8 @@ public interface InboxQueryContract {
                         InboxMessage::reason,
                         InboxMessage::finishedBy,
                         m -> m.publishedAt().toInstant())
-                .containsExactly(channel, "m", MessageState.PARKED, "AMBIGUOUS", "erika", InboxBench.NOON.toInstant());
+                .containsExactly(
+                        channel, "m", MessageState.PARKED, "AMBIGUOUS", "erika", InboxFixture.NOON.toInstant());
         assertThat(message.seen()).isEqualTo(new InboxMessage.Seen(row, MessageState.PARKED, 0, message.nextAttempt()));
         InboxContent content = service().content(row).orElseThrow();
         assertThat(content.text()).isEqualTo("body of m");
@@ -166,7 +167,7 @@ public interface InboxQueryContract {
 
     @Test
     default void unfinishedMessagesAreCountedByChannelStateAndReason() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         stored(channel, "a", "STATE_ = 'PARKED', REASON_ = 'NO_MATCH'");
         stored(channel, "b", "STATE_ = 'PARKED', REASON_ = 'NO_MATCH'");
         stored(channel, "c", "STATE_ = 'PARKED', REASON_ = null");
@@ -188,7 +189,7 @@ public interface InboxQueryContract {
 
     @Test
     default void countingOrSelectingByFilterGroupsTheUnfinishedMessagesByEventStateAndReason() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         String old = "STATE_ = 'PARKED', REASON_ = 'NO_MATCH', RECEIVED_AT_ = timestamp '2020-01-01 00:00:00'";
         long first = stored(channel, "a", old);
         long second = stored(channel, "b", old);
@@ -208,7 +209,7 @@ public interface InboxQueryContract {
 
     @Test
     default void aBulkDiscardSkipsSelectedMessagesOutsideTheFilter_andIsAuditedAsOneOperation() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<Long> rows = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             rows.add(stored(
@@ -236,7 +237,7 @@ public interface InboxQueryContract {
 
     @Test
     default void theMessagesOfTheLastDayAreCountedByHourAndState() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         stored(channel, "a", "STATE_ = 'PARKED', RECEIVED_AT_ = timestamp '2020-01-01 00:00:00'");
         stored(channel, "b", "STATE_ = 'DISCARDED', FINISHED_AT_ = CURRENT_TIMESTAMP");
         List<InboxGroups.Hour> day = service().lastDay();

@@ -12,7 +12,7 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.operations.RepairResult.Refused;
-import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.List;
 import java.util.Locale;
@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Test;
  */
 public interface OperatorRowContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     private PubSubInboxService service() {
-        return bench().node.pubsub.inbox();
+        return fixture().node.pubsub.inbox();
     }
 
     private Seen seen(long row) {
@@ -40,7 +40,7 @@ public interface OperatorRowContract {
     }
 
     private InboxTable.Row row(long id) {
-        return bench().row(id);
+        return fixture().row(id);
     }
 
     private @Nullable String by(long id) {
@@ -48,8 +48,9 @@ public interface OperatorRowContract {
     }
 
     private long foreign(String channel, String id, String state) {
-        long row = bench().stored(new ChannelId(channel, ""), id, id, "e");
-        bench().inbox
+        long row = fixture().stored(new ChannelId(channel, ""), id, id, "e");
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state
                         + "', ATTEMPTS_ = 1, LAST_ERROR_ = 'old' where ID_ = " + row);
         return row;
@@ -66,7 +67,8 @@ public interface OperatorRowContract {
 
     private long filtered(String id, @Nullable String condition, String more) {
         long row = foreign("filtering", id, "DISCARDED");
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = 'FILTERED', LAST_ERROR_ = '"
                         + FilterVerdict.error(condition) + "'" + more + " where ID_ = " + row);
         return row;
@@ -119,13 +121,14 @@ public interface OperatorRowContract {
     private void check(String name, String what, String expected) {
         String state = name.equals("BACKOFF") ? "OPEN" : name.equals("HELD_BACK") ? "WAITING" : name;
         long row = foreign("foreign", name + what, state);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'NO_MATCH' where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'NO_MATCH' where ID_ = " + row);
         if (name.equals("BACKOFF")) {
-            bench().inbox
+            fixture()
+                    .inbox
                     .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = timestamp '2037-01-01 00:00:00' where ID_ = "
                             + row);
         } else if (name.equals("HELD_BACK")) {
-            bench().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'HELD_BACK' where ID_ = " + row);
+            fixture().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'HELD_BACK' where ID_ = " + row);
         }
         RepairResult result = act(what, row);
         InboxTable.Row after = row(row);
@@ -152,12 +155,12 @@ public interface OperatorRowContract {
     default void anActionOnAMessageThatChangedSinceTheOperatorReadItReturnsNotAsSeen() {
         long row = foreign("foreign2", "a", "PARKED");
         Seen seen = seen(row);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 2 where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 2 where ID_ = " + row);
         assertThat(service().discard(seen, "erika", "gone")).isEqualTo(new NotAsSeen(row, MessageState.PARKED));
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 1, STATE_ = 'DONE' where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 1, STATE_ = 'DONE' where ID_ = " + row);
         assertThat(service().retry(seen, "erika")).isEqualTo(new NotAsSeen(row, MessageState.DONE));
         assertThat(service().deliver(seen, "x", "erika")).isEqualTo(new NotAsSeen(row, MessageState.DONE));
-        bench().inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + row);
+        fixture().inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + row);
         assertThat(service().retry(seen, "erika")).isEqualTo(new NotAsSeen(row, null));
         assertThatThrownBy(() -> service().retry(seen, " ")).hasMessageContaining("The actor is missing");
         assertThatThrownBy(() -> service().discard(seen, "erika", "")).hasMessageContaining("The reason is missing");
@@ -184,7 +187,7 @@ public interface OperatorRowContract {
             assertThat(changed(other)).as(other.toString()).isZero();
         }
         assertThat(row(row).state()).isEqualTo("PARKED");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null where ID_ = " + row);
         assertThat(changed(seen)).isZero();
         assertThat(changed(seen(row)))
                 .as("opened, it can't be discarded as the parked one that it was")
@@ -194,8 +197,9 @@ public interface OperatorRowContract {
     private int changed(Seen seen) {
         RowChange open = RowChange.open(null, seen.nextAttempt(), null, "e");
         RowChange discard = RowChange.discarded(null, "e");
-        return bench().call(session -> session.inbox().change(seen, 1, open, "erika", 0)
-                + session.inbox().change(seen, 1, discard, "erika", 0));
+        return fixture()
+                .call(session -> session.inbox().change(seen, 1, open, "erika", 0)
+                        + session.inbox().change(seen, 1, discard, "erika", 0));
     }
 
     @Test
@@ -204,11 +208,11 @@ public interface OperatorRowContract {
         for (int i = 0; i < 10; i++) {
             long row = foreign("foreign3", "b" + i, i % 2 == 0 ? "PARKED" : "WAITING");
             Seen seen = seen(row);
-            Future<RepairResult> one = bench().elsewhere(() -> {
+            Future<RepairResult> one = fixture().elsewhere(() -> {
                 together.await();
                 return service().retry(seen, "erika");
             });
-            Future<RepairResult> other = bench().elsewhere(() -> {
+            Future<RepairResult> other = fixture().elsewhere(() -> {
                 together.await();
                 return service().discard(seen, "kermit", "gone");
             });
@@ -224,7 +228,8 @@ public interface OperatorRowContract {
     @Test
     default void manualParkingDropsAnErrorThatMayQuoteTheBody() {
         long row = foreign("foreign4", "c", "OPEN");
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = 'PROCESS_FAILED', LAST_ERROR_ = 'Secret' where ID_ = "
                         + row);
         assertThat(act("park", row)).isInstanceOf(Done.class);

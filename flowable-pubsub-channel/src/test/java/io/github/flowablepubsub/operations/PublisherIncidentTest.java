@@ -9,12 +9,10 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.BillingLab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +53,6 @@ class PublisherIncidentTest {
     @Tag("extended")
     @Test
     void messagesParkedDueToARenamedKeyFieldAreDeliveredAfterAMappingFixAndABulkRetry() throws IOException {
-        String manual = Files.readString(Path.of("../docs/operations.md"));
         lab.channel("orderUpdates", "{}");
         for (int i = 0; i < RENAMED; i++) {
             start("R-" + i);
@@ -67,11 +64,12 @@ class PublisherIncidentTest {
                         .size()
                 == RENAMED);
         String error = lab.inbox.rows("REASON_ = 'NO_CORRELATION_VALUE'").get(0).error();
-        assertThat(error).contains(snippet(manual, "text: renamed-key"));
+        assertThat(error).contains(Manual.block("docs/operations.md", "text: renamed-key"));
 
-        deploy("orderUpdates", "{}", snippet(manual, "json: renamed-key"));
+        deploy("orderUpdates", "{}", Manual.block("docs/operations.md", "json: renamed-key"));
         deliverCorrect("between");
-        assertThat(snippet(manual, "sh: renamed-key")).contains("/retry", "orderUpdates", "NO_CORRELATION_VALUE");
+        assertThat(Manual.block("docs/operations.md", "sh: renamed-key"))
+                .contains("/retry", "orderUpdates", "NO_CORRELATION_VALUE");
         lab.operator.retryAll(
                 InboxFilter.PARKED.withChannel("orderUpdates").withReason(Reason.NO_CORRELATION_VALUE), "erika");
         deliverCorrect("after");
@@ -161,15 +159,5 @@ class PublisherIncidentTest {
         String file = Models.channel(key, key + "-sub", policy, "{'jsonField': 'type'}", more);
         lab.node.deployEvents(Map.of(key + ".channel", file.replace('\'', '"')));
         soon().until(() -> lab.stats(key).streamsOpened() > streams);
-    }
-
-    private static String snippet(String page, String marker) {
-        return Pattern.compile("<!-- " + marker + " -->\\s*```\\w*\n(.*?)```", Pattern.DOTALL)
-                .matcher(page)
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1)
-                .strip();
     }
 }

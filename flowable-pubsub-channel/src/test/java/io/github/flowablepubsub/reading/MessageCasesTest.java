@@ -12,19 +12,16 @@ import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.channel.ClaimCheck;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -362,17 +359,11 @@ class MessageCasesTest {
     }
 
     private static String snippet(String file) {
-        try {
-            String pages = Files.readString(Path.of("../docs/message-formats.md"))
-                    + Files.readString(Path.of("../docs/sending.md"));
-            return Pattern.compile("(?s)<!-- file: " + file + " -->\n```json\n(.*?)```")
-                    .matcher(pages)
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group(1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Stream.of("docs/message-formats.md", "docs/sending.md")
+                .flatMap(page -> Manual.blocks(page).stream())
+                .filter(block -> block.marker().equals("file: " + file))
+                .findFirst()
+                .orElseThrow()
+                .text();
     }
 }

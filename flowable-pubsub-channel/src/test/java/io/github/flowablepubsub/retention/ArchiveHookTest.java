@@ -9,7 +9,7 @@ import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.FinishedMessage;
 import io.github.flowablepubsub.lab.LogLines;
-import io.github.flowablepubsub.store.InboxBench;
+import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -33,17 +33,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ArchiveHookTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
-    private static final Map<TestDatabase, InboxBench> benches = new HashMap<>();
+    private static final Map<TestDatabase, InboxFixture> fixtures = new HashMap<>();
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger calls = new AtomicInteger();
     private Predicate<String> failsFor = id -> false;
-    private InboxBench bench;
+    private InboxFixture fixture;
     private ChannelId channel;
 
     @AfterAll
     static void stop() {
-        benches.values().forEach(InboxBench::close);
+        fixtures.values().forEach(InboxFixture::close);
     }
 
     @ParameterizedTest
@@ -141,7 +141,7 @@ class ArchiveHookTest {
             if (messages.size() > 1) {
                 throw new IllegalStateException("one at a time");
             }
-            bench.elsewhere(() -> retention(this::archive).step(channel, Duration.ZERO, HOUR))
+            fixture.elsewhere(() -> retention(this::archive).step(channel, Duration.ZERO, HOUR))
                     .get();
             archive(messages, connection);
         });
@@ -176,18 +176,18 @@ class ArchiveHookTest {
     }
 
     private void finished(TestDatabase kind, int messages) {
-        bench = benches.computeIfAbsent(kind, InboxBench::new);
-        channel = bench.newChannel();
-        bench.database.update("drop table if exists ARCHIVED");
-        bench.database.update("create table ARCHIVED (BODY_ varchar(255))");
+        fixture = fixtures.computeIfAbsent(kind, InboxFixture::new);
+        channel = fixture.newChannel();
+        fixture.database.update("drop table if exists ARCHIVED");
+        fixture.database.update("create table ARCHIVED (BODY_ varchar(255))");
         for (int i = 0; i < messages; i++) {
-            bench.stored(channel, "m" + i, "key", "event");
+            fixture.stored(channel, "m" + i, "key", "event");
         }
-        bench.database.update("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_");
+        fixture.database.update("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_");
     }
 
     private Retention retention(ArchiveHook hook) {
-        return new Retention(bench.transactions, List.of(hook), new Ticker() {
+        return new Retention(fixture.transactions, List.of(hook), new Ticker() {
             @Override
             public long read() {
                 return nanos.get();
@@ -200,11 +200,11 @@ class ArchiveHookTest {
     }
 
     private List<String> archived() {
-        return bench.database.strings("select BODY_ from ARCHIVED order by 1");
+        return fixture.database.strings("select BODY_ from ARCHIVED order by 1");
     }
 
     private List<String> left() {
-        return bench.database.strings(
+        return fixture.database.strings(
                 "select PAYLOAD_ from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every column returns exactly what was written, to the byte and to the microsecond. */
 interface ColumnContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     /**
      * Returns times that are easily misread when the database session uses Newfoundland's time zone and the JVM uses
@@ -93,11 +93,13 @@ interface ColumnContract {
     @ParameterizedTest
     @MethodSource("io.github.flowablepubsub.store.ColumnContract#bodies")
     default void aBodyIsReadBackByteForByte(Body body) {
-        ChannelId channel = bench().newChannel();
-        bench().store(
+        ChannelId channel = fixture().newChannel();
+        fixture()
+                .store(
                         channel,
-                        List.of(InboxBench.message(channel, "1", "key", "event", InboxBench.NOON, body.bytes())));
-        assertThat(bench().call(bench().head(channel, "key")::incoming).body()).isEqualTo(body.bytes());
+                        List.of(InboxFixture.message(channel, "1", "key", "event", InboxFixture.NOON, body.bytes())));
+        assertThat(fixture().call(fixture().head(channel, "key")::incoming).body())
+                .isEqualTo(body.bytes());
     }
 
     @Test
@@ -105,7 +107,8 @@ interface ColumnContract {
         String any = "Grüße '😀' \"\\\" %_ #{x} ${prefix} 漢字";
         ChannelId channel = new ChannelId(any, "tenant " + any);
         Map<String, String> attributes = Map.of("a\0b", any, "empty", "", "lonely\ud800", "\\u0000");
-        bench().store(
+        fixture()
+                .store(
                         channel,
                         List.of(new NewMessage(
                                 channel,
@@ -117,11 +120,11 @@ interface ColumnContract {
                                 InboxContent.of(any.getBytes(StandardCharsets.UTF_8), attributes),
                                 Keys.sha256(any.getBytes(StandardCharsets.UTF_8)),
                                 "o".repeat(1024),
-                                InboxBench.NOON,
+                                InboxFixture.NOON,
                                 null,
                                 null,
                                 null)));
-        InboxRow row = bench().head(channel, "order " + any);
+        InboxRow row = fixture().head(channel, "order " + any);
         assertThat(row.channelKey()).isEqualTo(channel.key());
         assertThat(row.channelTenantId()).isEqualTo(channel.tenantId());
         assertThat(row.orderKey()).isEqualTo("order " + any);
@@ -135,7 +138,8 @@ interface ColumnContract {
         assertThat(row.expiresAt()).isNull();
         assertThat(row.failedSince()).isNull();
         assertThat(row.isBehindSameEvent() || row.hasSuccessor()).isFalse();
-        assertThat(bench().database
+        assertThat(fixture()
+                        .database
                         .strings("select TENANT_ID_ from FLW_PUBSUB_INBOX where ORDERING_KEY_ = '" + "o".repeat(1024)
                                 + "'"))
                 .containsExactly("event's tenant");
@@ -143,42 +147,42 @@ interface ColumnContract {
 
     @Test
     default void publishTimesKeepTheirMicrosecondsAndSortOrder() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<OffsetDateTime> times = new ArrayList<>(trickyTimes());
         Collections.shuffle(times, new Random(1));
         List<NewMessage> messages = new ArrayList<>();
         for (OffsetDateTime time : times) {
             // the same instant in another time zone
             OffsetDateTime written = time.withOffsetSameInstant(ZoneOffset.ofHours(messages.size() % 12));
-            messages.add(InboxBench.message(channel, time.toString(), "key", "event", written));
+            messages.add(InboxFixture.message(channel, time.toString(), "key", "event", written));
         }
-        bench().store(channel, messages);
+        fixture().store(channel, messages);
         for (OffsetDateTime expected : trickyTimes()) {
-            InboxRow head = bench().head(channel, "key");
+            InboxRow head = fixture().head(channel, "key");
             assertThat(head.messageId()).isEqualTo(expected.toString());
-            assertThat(bench().moment("PUBLISHED_AT_", head.id())).isEqualTo(expected.toInstant());
+            assertThat(fixture().moment("PUBLISHED_AT_", head.id())).isEqualTo(expected.toInstant());
             finish(head);
         }
     }
 
     private void finish(InboxRow row) {
         RowChange done = RowChange.done(null);
-        assertThat((int) bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), done)))
+        assertThat((int) fixture().call(session -> InboxFixture.change(session, row.id(), row.attempts(), done)))
                 .isEqualTo(1);
     }
 
     @Test
     default void updatedTimesKeepTheirMicroseconds() {
-        ChannelId channel = bench().newChannel();
-        bench().store(channel, List.of(InboxBench.message(channel, "1", "key")));
+        ChannelId channel = fixture().newChannel();
+        fixture().store(channel, List.of(InboxFixture.message(channel, "1", "key")));
         List<OffsetDateTime> times = trickyTimes();
         for (int i = 0; i < times.size(); i++) {
-            InboxRow row = bench().head(channel, "key");
+            InboxRow row = fixture().head(channel, "key");
             RowChange change = RowChange.open(Reason.NO_MATCH, times.get(i), times.get((i + 1) % times.size()), null)
                     .failingSince(times.get((i + 2) % times.size()));
-            assertThat((int) bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), change)))
+            assertThat((int) fixture().call(session -> InboxFixture.change(session, row.id(), row.attempts(), change)))
                     .isEqualTo(1);
-            InboxRow changed = bench().head(channel, "key");
+            InboxRow changed = fixture().head(channel, "key");
             assertThat(Stream.of(changed.nextAttempt(), changed.expiresAt(), changed.failedSince()))
                     .as("with %s", times.get(i))
                     .usingElementComparator(OffsetDateTime.timeLineOrder())
@@ -192,15 +196,15 @@ interface ColumnContract {
      */
     @Test
     default void aTimeBeyondTheColumnsRangeIsClamped() {
-        ChannelId channel = bench().newChannel();
-        bench().store(channel, List.of(InboxBench.message(channel, "1", "key")));
+        ChannelId channel = fixture().newChannel();
+        fixture().store(channel, List.of(InboxFixture.message(channel, "1", "key")));
         for (String far : List.of("2038-01-19T03:14:08Z", "2300-01-01T00:00:00Z", "9999-01-01T00:00:00Z")) {
-            InboxRow row = bench().head(channel, "key");
+            InboxRow row = fixture().head(channel, "key");
             OffsetDateTime time = OffsetDateTime.parse(far);
-            OffsetDateTime end = bench().endOfTime();
+            OffsetDateTime end = fixture().endOfTime();
             RowChange change = RowChange.open(Reason.NO_MATCH, time, time, null);
-            bench().call(session -> InboxBench.change(session, row.id(), row.attempts(), change));
-            InboxRow changed = bench().head(channel, "key");
+            fixture().call(session -> InboxFixture.change(session, row.id(), row.attempts(), change));
+            InboxRow changed = fixture().head(channel, "key");
             assertThat(changed.nextAttempt()).isEqualTo(time.isAfter(end) ? end : time);
             assertThat(changed.expiresAt()).isEqualTo(time.isAfter(end) ? end : time);
         }
@@ -208,39 +212,39 @@ interface ColumnContract {
 
     @Test
     default void updatingARowsStateKeepsItsErrorAndNextAttemptTimeIfTheUpdateSetsNeither() {
-        ChannelId channel = bench().newChannel();
-        bench().store(channel, List.of(InboxBench.message(channel, "1", "key")));
-        InboxRow row = bench().head(channel, "key");
+        ChannelId channel = fixture().newChannel();
+        fixture().store(channel, List.of(InboxFixture.message(channel, "1", "key")));
+        InboxRow row = fixture().head(channel, "key");
         String error = "😀\\'".repeat(1000);
-        RowChange failed = RowChange.open(Reason.INFRASTRUCTURE_FAILED, InboxBench.NOON, null, error)
-                .failingSince(InboxBench.NOON);
-        bench().call(session -> InboxBench.change(session, row.id(), 0, failed));
-        RowChange waiting = RowChange.waiting(Reason.NO_MATCH, null, InboxBench.NOON, null);
-        bench().call(session -> InboxBench.change(session, row.id(), 1, waiting));
-        InboxTable.Row changed = bench().row(row.id());
+        RowChange failed = RowChange.open(Reason.INFRASTRUCTURE_FAILED, InboxFixture.NOON, null, error)
+                .failingSince(InboxFixture.NOON);
+        fixture().call(session -> InboxFixture.change(session, row.id(), 0, failed));
+        RowChange waiting = RowChange.waiting(Reason.NO_MATCH, null, InboxFixture.NOON, null);
+        fixture().call(session -> InboxFixture.change(session, row.id(), 1, waiting));
+        InboxTable.Row changed = fixture().row(row.id());
         assertThat(changed.state()).isEqualTo("WAITING");
         assertThat(changed.reason()).isEqualTo("NO_MATCH");
         assertThat(changed.attempts()).isEqualTo(2);
         assertThat(changed.error()).isEqualTo(error);
-        assertThat(bench().moment("NEXT_ATTEMPT_", row.id())).isEqualTo(InboxBench.NOON.toInstant());
-        assertThat(bench().database.count("FLW_PUBSUB_INBOX", "FAILED_SINCE_ is null and ID_ = " + row.id()))
+        assertThat(fixture().moment("NEXT_ATTEMPT_", row.id())).isEqualTo(InboxFixture.NOON.toInstant());
+        assertThat(fixture().database.count("FLW_PUBSUB_INBOX", "FAILED_SINCE_ is null and ID_ = " + row.id()))
                 .isEqualTo(1);
     }
 
     /** A lenient collation would treat these keys as equal. */
     @Test
     default void keysThatDifferOnlyInCaseAccentsOrSpacesAreStoredAsDifferentKeys() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<String> alike = Stream.of(
                         "a", "A", "á", "ä", "a ", " a", "ａ", "a\0", "ss", "ß", "SS", "i", "İ", "ı", "1", "01")
                 .map(Keys::column)
                 .toList();
         List<NewMessage> messages = alike.stream()
-                .map(key -> InboxBench.message(channel, key, key, key, InboxBench.NOON))
+                .map(key -> InboxFixture.message(channel, key, key, key, InboxFixture.NOON))
                 .toList();
-        assertThat(bench().store(channel, messages).fresh()).hasSameSizeAs(alike);
+        assertThat(fixture().store(channel, messages).fresh()).hasSameSizeAs(alike);
         for (String key : alike) {
-            InboxRow head = bench().head(channel, key);
+            InboxRow head = fixture().head(channel, key);
             assertThat(head.messageId()).isEqualTo(key);
             assertThat(head.eventKey()).isEqualTo(key);
             assertThat(head.hasSuccessor())
@@ -255,6 +259,6 @@ interface ColumnContract {
     }
 
     private @Nullable String next(ChannelId channel, String after) {
-        return bench().call(session -> session.inbox().nextOrderKey(channel, after));
+        return fixture().call(session -> session.inbox().nextOrderKey(channel, after));
     }
 }

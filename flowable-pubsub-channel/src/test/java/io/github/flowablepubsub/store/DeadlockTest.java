@@ -97,14 +97,14 @@ class DeadlockTest {
                 .mapToObj(i -> {
                     String order = "b" + number + "-" + i % 10;
                     byte[] body = Models.completion(order, i).getBytes(StandardCharsets.UTF_8);
-                    NewMessage message = InboxBench.message(
+                    NewMessage message = InboxFixture.message(
                             CHANNEL,
                             "direct-" + number + "-" + i,
                             order,
                             "orderCompleted",
-                            InboxBench.NOON.plusSeconds(i),
+                            InboxFixture.NOON.plusSeconds(i),
                             body);
-                    return i % 2 == 0 ? message : InboxBench.keyed(message, "key-" + number + "-" + i);
+                    return i % 2 == 0 ? message : InboxFixture.keyed(message, "key-" + number + "-" + i);
                 })
                 .toList();
     }
@@ -116,8 +116,8 @@ class DeadlockTest {
     private static NewMessage publishedAgain(NewMessage message) {
         return message.dedupKey() == null
                 ? message
-                : InboxBench.keyed(
-                        InboxBench.message(
+                : InboxFixture.keyed(
+                        InboxFixture.message(
                                 CHANNEL,
                                 "again-" + message.messageId(),
                                 message.orderKey(),
@@ -148,7 +148,7 @@ class DeadlockTest {
     private void storeAsTheSubscriberDoes(MessageStore store, List<NewMessage> messages) {
         for (int tries = 1; ; tries++) {
             try {
-                store.store(CHANNEL, messages, InboxBench.keyPolicy(Duration.ZERO));
+                store.store(CHANNEL, messages, InboxFixture.keyPolicy(Duration.ZERO));
                 return;
             } catch (RuntimeException e) {
                 collisions.incrementAndGet();

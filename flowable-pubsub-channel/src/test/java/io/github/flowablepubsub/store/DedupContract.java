@@ -30,49 +30,55 @@ interface DedupContract {
 
     Duration WINDOW = Duration.ofHours(1);
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     private static NewMessage message(ChannelId channel, String id, String key, String body) {
-        return InboxBench.keyed(
-                InboxBench.message(
-                        channel, id, "order of " + id, "event", InboxBench.NOON, body.getBytes(StandardCharsets.UTF_8)),
+        return InboxFixture.keyed(
+                InboxFixture.message(
+                        channel,
+                        id,
+                        "order of " + id,
+                        "event",
+                        InboxFixture.NOON,
+                        body.getBytes(StandardCharsets.UTF_8)),
                 key);
     }
 
     private Deduplicated store(ChannelId channel, NewMessage... messages) {
-        return bench().store.store(channel, List.of(messages), InboxBench.keyPolicy(WINDOW));
+        return fixture().store.store(channel, List.of(messages), InboxFixture.keyPolicy(WINDOW));
     }
 
     private List<InboxTable.Row> rows(ChannelId channel) {
-        return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
+        return fixture().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
     private List<String> keys(ChannelId channel) {
-        return bench().database
+        return fixture()
+                .database
                 .strings("select DEDUP_KEY_ from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key()
                         + "' and DEDUP_KEY_ is not null order by ID_");
     }
 
     private long held(ChannelId channel) {
-        return bench().database.count("FLW_PUBSUB_DEDUP", "CHANNEL_KEY_ = '" + channel.key() + "'");
+        return fixture().database.count("FLW_PUBSUB_DEDUP", "CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
     @Test
     default void aSecondMessageWithTheSameDeduplicationKeyAndBodyIsCountedAsADuplicateAndNotStored() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         Deduplicated first = store(channel, message(channel, "1", "k", "b"), message(channel, "2", "k", "b"));
         assertThat(first.fresh()).extracting(NewMessage::messageId).containsExactly("1");
         assertThat(first.duplicateIds()).as("what it repeats").containsExactly("1");
         Deduplicated again = store(channel, message(channel, "3", "k", "b"), message(channel, "1", "k", "b"));
         assertThat(again.fresh()).isEmpty();
         assertThat(again.duplicateIds()).containsExactly("1", "1");
-        bench().store.countDuplicates(channel, again.duplicateIds());
+        fixture().store.countDuplicates(channel, again.duplicateIds());
         assertThat(rows(channel)).singleElement().satisfies(row -> {
             assertThat(row.state()).isEqualTo("OPEN");
             assertThat(row.duplicates()).isEqualTo(2);
         });
         assertThat(keys(channel)).containsExactly("k");
-        ChannelId other = bench().newChannel();
+        ChannelId other = fixture().newChannel();
         assertThat(store(other, message(other, "1", "k", "b")).fresh())
                 .as("another channel's")
                 .hasSize(1);
@@ -80,15 +86,15 @@ interface DedupContract {
 
     @Test
     default void aMessageIsADuplicateIfAnEarlierChannelOfTheSameSubscriptionStoredIt() {
-        ChannelId old = bench().newChannel();
-        ChannelId channel = bench().newChannel();
+        ChannelId old = fixture().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(old, message(old, "1", "k", "b"));
         MessageStore store = new MessageStore(
-                bench().transactions, any -> List.of(old), List.of(), MessageStore.PUBLISH_RETRY_TOLERANCE);
+                fixture().transactions, any -> List.of(old), List.of(), MessageStore.PUBLISH_RETRY_TOLERANCE);
         Deduplicated again = store.store(
                 channel,
                 List.of(message(channel, "2", "k", "b"), message(channel, "3", "new", "b")),
-                InboxBench.keyPolicy(WINDOW));
+                InboxFixture.keyPolicy(WINDOW));
         assertThat(again.duplicateIds()).containsExactly("1");
         assertThat(rows(channel)).extracting(InboxTable.Row::messageId).containsExactly("3");
     }
@@ -96,7 +102,7 @@ interface DedupContract {
     /** Neither a redelivery nor a republished copy of the conflicting message adds a second parked row. */
     @Test
     default void aMessageWithAUsedDeduplicationKeyAndAnotherBodyIsParkedOnce_andItsErrorNamesTheOriginal() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "k", "b"));
         long first = rows(channel).get(0).id();
         NewMessage conflict = message(channel, "2", "k", "c");
@@ -121,7 +127,7 @@ interface DedupContract {
     /** The copy must not be stored, because an operator may already have delivered the conflicting message. */
     @Test
     default void aCopyOfAConflictingMessageStaysADuplicateAfterTheDeduplicationKeyIsReleased() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "k", "b"));
         store(channel, message(channel, "2", "k", "c"));
         finish(channel, "1", "DONE", 2);
@@ -132,7 +138,7 @@ interface DedupContract {
 
     @Test
     default void ofTwoMessagesInABatchWithOneDeduplicationKeyAndDifferentBodiesTheSecondIsParked() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "k", "b"), message(channel, "2", "k", "c"));
         assertThat(rows(channel)).extracting(InboxTable.Row::state).containsExactly("OPEN", "PARKED");
         assertThat(rows(channel).get(1).error())
@@ -142,7 +148,7 @@ interface DedupContract {
 
     @Test
     default void deduplicationKeysThatDifferOnlyInCaseAccentOrAfterALongPrefixStayDistinct() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         String longKey = Keys.column("k".repeat(1000) + "1");
         String another = Keys.column("k".repeat(1000) + "2");
         NewMessage[] messages = {
@@ -161,9 +167,9 @@ interface DedupContract {
 
     @Test
     default void aMessageWithoutADeduplicationKeyAddsNoRowToTheDeduplicationTable() {
-        ChannelId channel = bench().newChannel();
-        NewMessage without = InboxBench.message(channel, "1", "key");
-        assertThat(store(channel, without, message(channel, "2", "k", "b"), InboxBench.message(channel, "3", "key"))
+        ChannelId channel = fixture().newChannel();
+        NewMessage without = InboxFixture.message(channel, "1", "key");
+        assertThat(store(channel, without, message(channel, "2", "k", "b"), InboxFixture.message(channel, "3", "key"))
                         .fresh())
                 .hasSize(3);
         assertThat(held(channel)).isEqualTo(1);
@@ -175,14 +181,15 @@ interface DedupContract {
      */
     @Test
     default void aKeyCanBeReusedAfterTheDeduplicationWindow() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "old", "b"), message(channel, "2", "young", "b"));
         store(channel, message(channel, "3", "parked", "b"), message(channel, "4", "gone", "b"));
         finish(channel, "1", "DONE", 2);
         finish(channel, "2", "DONE", 0);
         finish(channel, "3", "PARKED", 2);
         // Simulates an operator who deletes a row by SQL.
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key() + "' and MESSAGE_ID_ = '4'");
         Deduplicated stored = store(
                 channel,
@@ -202,7 +209,7 @@ interface DedupContract {
      */
     @Test
     default void aMessageDiscardedForLackOfAReceiverReleasesItsDeduplicationKey() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "unheard", "b"), message(channel, "2", "unknown", "b"));
         store(channel, message(channel, "3", "filtered", "b"), message(channel, "4", "by hand", "b"));
         discard(channel, "1", "NO_MATCH", "null");
@@ -222,10 +229,10 @@ interface DedupContract {
     /** A Pub/Sub seek replays messages with their original ids and publish times. */
     @Test
     default void aReplayIsAcceptedIfItsMessageWasDiscardedForLackOfAReceiver() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         NewMessage[] messages = {
             message(channel, "1", "unheard", "b"),
-            InboxBench.message(channel, "2", "without key"),
+            InboxFixture.message(channel, "2", "without key"),
             message(channel, "3", "filtered", "b"),
             message(channel, "4", "by hand", "b")
         };
@@ -251,10 +258,10 @@ interface DedupContract {
 
     @Test
     default void anEditFreesTheOldDeduplicationKey_andRetentionFreesTheMessagesRemainingKeys() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "4712", "typo"));
         long row = rows(channel).get(0).id();
-        bench().call(session -> new MessageUpdates(any -> List.of())
+        fixture().call(session -> new MessageUpdates(any -> List.of())
                 .edit(
                         session,
                         Objects.requireNonNull(session.operators().message(row)),
@@ -267,13 +274,14 @@ interface DedupContract {
         assertThat(stored.duplicateIds()).containsExactly("1");
         assertThat(stored.fresh()).extracting(NewMessage::state).containsExactly(MessageState.OPEN);
         finish(channel, "1", "DONE", 2);
-        new Retention(bench().transactions, List.of()).step(channel, WINDOW, WINDOW);
+        new Retention(fixture().transactions, List.of()).step(channel, WINDOW, WINDOW);
         assertThat(held(channel)).as("the real message's").isEqualTo(1);
     }
 
     private void discard(ChannelId channel, String id, String reason, String by) {
         finish(channel, id, "DISCARDED", 0);
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = '" + reason + "', FINISHED_BY_ = " + by
                         + " where CHANNEL_KEY_ = '" + channel.key() + "' and MESSAGE_ID_ = '" + id + "'");
     }
@@ -284,21 +292,23 @@ interface DedupContract {
      */
     @Test
     default void retentionReleasesTheDeduplicationKeyOfADeletedRowUnlessANewerMessageReusedTheKey() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         store(channel, message(channel, "1", "a", "b"), message(channel, "2", "b", "b"));
         finish(channel, "1", "DONE", 2);
         finish(channel, "2", "DONE", 2);
         store(channel, message(channel, "3", "b", "c"));
-        new Retention(bench().transactions, List.of()).step(channel, Duration.ofHours(1), Duration.ofHours(1));
+        new Retention(fixture().transactions, List.of()).step(channel, Duration.ofHours(1), Duration.ofHours(1));
         assertThat(rows(channel)).extracting(InboxTable.Row::messageId).containsExactly("3");
-        assertThat(bench().database
+        assertThat(fixture()
+                        .database
                         .strings("select MESSAGE_ID_ from FLW_PUBSUB_DEDUP where CHANNEL_KEY_ = '" + channel.key()
                                 + "'"))
                 .containsExactly("3");
     }
 
     private void finish(ChannelId channel, String id, String state, int hoursAgo) {
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state
                         + "', FINISHED_AT_ = CURRENT_TIMESTAMP - interval '" + hoursAgo
                         + "' hour where CHANNEL_KEY_ = '"
@@ -308,12 +318,12 @@ interface DedupContract {
     /** Two nodes store the same events under different message ids, in opposite order. */
     @Test
     default void twoConcurrentWritersStoreOnlyOneMessagePerDeduplicationKey() throws Exception {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         for (int round = 0; round < 5; round++) {
             int first = 50 * round;
             CyclicBarrier together = new CyclicBarrier(2);
-            Future<Integer> one = bench().elsewhere(writer(channel, together, "a", first, false));
-            Future<Integer> two = bench().elsewhere(writer(channel, together, "b", first, true));
+            Future<Integer> one = fixture().elsewhere(writer(channel, together, "a", first, false));
+            Future<Integer> two = fixture().elsewhere(writer(channel, together, "b", first, true));
             assertThat(one.get(60, TimeUnit.SECONDS) + two.get(60, TimeUnit.SECONDS))
                     .as("new ones")
                     .isEqualTo(50);
@@ -334,8 +344,9 @@ interface DedupContract {
             together.await(1, TimeUnit.MINUTES);
             for (int tries = 1; ; tries++) {
                 try {
-                    return bench().store
-                            .store(channel, messages, InboxBench.keyPolicy(WINDOW))
+                    return fixture()
+                            .store
+                            .store(channel, messages, InboxFixture.keyPolicy(WINDOW))
                             .fresh()
                             .size();
                 } catch (RuntimeException e) {

@@ -24,38 +24,38 @@ public interface DueContract {
 
     OffsetDateTime LONG_AGO = OffsetDateTime.parse("1990-01-01T00:00:00Z");
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     /** Returns the database's current time, read with the same query that the relay uses to load an inbox row. */
     private OffsetDateTime now() {
-        ChannelId channel = bench().newChannel();
-        bench().store(channel, List.of(InboxBench.message(channel, "clock", "clock")));
-        InboxRow row = bench().head(channel, "clock");
+        ChannelId channel = fixture().newChannel();
+        fixture().store(channel, List.of(InboxFixture.message(channel, "clock", "clock")));
+        InboxRow row = fixture().head(channel, "clock");
         assertThat(row.nextAttempt()).as("a new row is due").isBeforeOrEqualTo(row.now());
         assertThat(Duration.between(row.nextAttempt(), row.now())).isLessThan(Duration.ofMinutes(1));
-        bench().inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + row.id());
+        fixture().inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + row.id());
         return row.now();
     }
 
     private void due(long id, OffsetDateTime at) {
-        int attempts = bench().row(id).attempts();
+        int attempts = fixture().row(id).attempts();
         RowChange change = RowChange.open(null, at, null, null);
-        bench().call(session -> InboxBench.change(session, id, attempts, change));
+        fixture().call(session -> InboxFixture.change(session, id, attempts, change));
     }
 
     @Test
     default void theDueQueryReturnsOpenRowsWhoseNextAttemptTimeHasPassed_mostOverdueFirst() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         OffsetDateTime now = now();
-        due(bench().stored(channel, "1", "second", "e"), now.minusSeconds(20));
-        due(bench().stored(channel, "2", "first", "e"), now.minusSeconds(30));
-        due(bench().stored(channel, "3", "later", "e"), now.plusHours(1));
-        due(bench().stored(channel, "4", "third", "e"), now.minusNanos(1000));
-        bench().waiting(channel, "5", "e", null);
-        bench().stored(bench().newChannel(), "1", "other channel", "e");
+        due(fixture().stored(channel, "1", "second", "e"), now.minusSeconds(20));
+        due(fixture().stored(channel, "2", "first", "e"), now.minusSeconds(30));
+        due(fixture().stored(channel, "3", "later", "e"), now.plusHours(1));
+        due(fixture().stored(channel, "4", "third", "e"), now.minusNanos(1000));
+        fixture().waiting(channel, "5", "e", null);
+        fixture().stored(fixture().newChannel(), "1", "other channel", "e");
         assertThat(dueOrderKeys(channel, 10)).containsExactly("first", "second", "third");
         assertThat(dueOrderKeys(channel, 2)).containsExactly("first", "second");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ORDER_KEY_ = 'first'");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ORDER_KEY_ = 'first'");
         assertThat(dueOrderKeys(channel, 10)).containsExactly("second", "third");
     }
 
@@ -69,7 +69,7 @@ public interface DueContract {
     private List<DueRow> due(ChannelId channel, int limit, MessageState state) {
         List<DueFrom> channels =
                 List.of(new DueFrom(new ChannelId("none", ""), LONG_AGO), new DueFrom(channel, LONG_AGO));
-        List<DueRow> due = bench().call(session -> session.inbox().due(channels, limit));
+        List<DueRow> due = fixture().call(session -> session.inbox().due(channels, limit));
         assertThat(due).allSatisfy(row -> assertThat(row.lane().channel()).isEqualTo(channel));
         return due.stream()
                 .filter(row -> row.state() == state)
@@ -79,12 +79,12 @@ public interface DueContract {
 
     @Test
     default void theQueryForDueRowsSkipsRowsThatWereDueBeforeItsLowerTimeBound() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         OffsetDateTime now = now();
-        due(bench().stored(channel, "1", "old", "e"), now.minusHours(2));
-        due(bench().stored(channel, "2", "mark", "e"), now.minusHours(1));
+        due(fixture().stored(channel, "1", "old", "e"), now.minusHours(2));
+        due(fixture().stored(channel, "2", "mark", "e"), now.minusHours(1));
         DueFrom mark = new DueFrom(channel, now.minusHours(1));
-        List<DueRow> rows = bench().call(session -> session.inbox().due(List.of(mark), 10));
+        List<DueRow> rows = fixture().call(session -> session.inbox().due(List.of(mark), 10));
         assertThat(rows).extracting(DueRow::orderKey).containsExactly("mark");
     }
 
@@ -95,8 +95,8 @@ public interface DueContract {
     @Tag("database-time")
     @Test
     default void theDatabaseClockDecidesWhichRowsAreDue() {
-        ChannelId channel = bench().newChannel();
-        long id = bench().stored(channel, "1", "key", "e");
+        ChannelId channel = fixture().newChannel();
+        long id = fixture().stored(channel, "1", "key", "e");
         OffsetDateTime now = now();
         assertThat(Duration.between(now, OffsetDateTime.now(ZoneOffset.UTC)).abs())
                 .as("same machine, whatever the session's zone")
@@ -106,18 +106,19 @@ public interface DueContract {
         due(id, now.minusMinutes(15));
         assertThat(dueOrderKeys(channel, 1)).containsExactly("key");
         due(id, now.plusMinutes(15));
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + id);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + id);
         assertThat(dueOrderKeys(channel, 1)).as("as an operator writes it").containsExactly("key");
     }
 
     @Test
     default void iteratingWithNextOrderKeyReturnsEachOrderKeyThatHasOpenRowsOnce() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         for (int i = 0; i < 12; i++) {
-            bench().stored(channel, "m" + i, "key" + i % 4, "e");
+            fixture().stored(channel, "m" + i, "key" + i % 4, "e");
         }
-        bench().waiting(channel, "waits", "e", null);
-        bench().inbox
+        fixture().waiting(channel, "waits", "e", null);
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ORDER_KEY_ = 'key2' and CHANNEL_KEY_ = '"
                         + channel.key() + "'");
         List<String> walked = new ArrayList<>();
@@ -128,17 +129,17 @@ public interface DueContract {
     }
 
     private @Nullable String next(ChannelId channel, String after) {
-        return bench().call(session -> session.inbox().nextOrderKey(channel, after));
+        return fixture().call(session -> session.inbox().nextOrderKey(channel, after));
     }
 
     @Test
     default void aWaitingRowIsDueOnceItsNextAttemptTimeIsReached() {
-        ChannelId channel = bench().newChannel();
-        long row = bench().waiting(channel, "1", "e", null);
+        ChannelId channel = fixture().newChannel();
+        long row = fixture().waiting(channel, "1", "e", null);
         assertThat(dueWaiting(channel)).isEmpty();
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = CURRENT_TIMESTAMP where ID_ = " + row);
         assertThat(dueWaiting(channel)).containsExactly(row);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + row);
         assertThat(dueWaiting(channel)).isEmpty();
     }
 
@@ -148,19 +149,19 @@ public interface DueContract {
 
     @Test
     default void reopeningAWaitingRowMakesItDue_andClearsItsNoMatchReasonUnlessItHasExpired() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         OffsetDateTime now = now();
-        long alive = bench().waiting(channel, "alive", "e", now.plusMinutes(10));
-        long over = bench().waiting(channel, "over", "e", now.minusMinutes(10));
-        long open = bench().stored(channel, "open", "open", "e");
-        assertThat((int) bench().call(session -> session.inbox().open(List.of(alive, over, open))))
+        long alive = fixture().waiting(channel, "alive", "e", now.plusMinutes(10));
+        long over = fixture().waiting(channel, "over", "e", now.minusMinutes(10));
+        long open = fixture().stored(channel, "open", "open", "e");
+        assertThat((int) fixture().call(session -> session.inbox().open(List.of(alive, over, open))))
                 .isEqualTo(2);
-        assertThat(bench().row(alive).reason()).isNull();
-        assertThat(bench().row(over).reason()).isEqualTo("NO_MATCH");
+        assertThat(fixture().row(alive).reason()).isNull();
+        assertThat(fixture().row(over).reason()).isEqualTo("NO_MATCH");
         assertThat(dueOrderKeys(channel, 10)).containsExactlyInAnyOrder("alive", "over", "open");
-        assertThat(bench().head(channel, "alive").expired()).isFalse();
-        assertThat(bench().head(channel, "over").expired()).isTrue();
-        assertThat((int) bench().call(session -> session.inbox().open(List.of(alive))))
+        assertThat(fixture().head(channel, "alive").expired()).isFalse();
+        assertThat(fixture().head(channel, "over").expired()).isTrue();
+        assertThat((int) fixture().call(session -> session.inbox().open(List.of(alive))))
                 .as("twice")
                 .isZero();
     }
@@ -171,17 +172,18 @@ public interface DueContract {
      */
     @Test
     default void theDocumentedRetrySqlMakesARowDueWhateverItsState() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         for (String state : List.of("PARKED", "WAITING", "DONE", "DISCARDED", "OPEN")) {
-            long id = bench().waiting(channel, state, "e", now().minusDays(1));
-            bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state + "' where ID_ = " + id);
-            assertThat(bench().inbox
+            long id = fixture().waiting(channel, state, "e", now().minusDays(1));
+            fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state + "' where ID_ = " + id);
+            assertThat(fixture()
+                            .inbox
                             .sql(
                                     "UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP WHERE ID_ = "
                                             + id))
                     .isEqualTo(1);
             assertThat(dueOrderKeys(channel, 10)).contains(state);
-            InboxRow head = bench().head(channel, state);
+            InboxRow head = fixture().head(channel, state);
             assertThat(head.expired()).as("it is looked up at least once").isFalse();
             assertThat(head.nextAttempt()).isBeforeOrEqualTo(head.now());
         }

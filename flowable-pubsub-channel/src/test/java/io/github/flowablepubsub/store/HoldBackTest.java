@@ -14,17 +14,17 @@ class HoldBackTest {
 
     @Test
     void allLaterRowsOfALaneAreHeldBackEvenIfTheyFillSeveralPages() {
-        try (InboxBench bench = new InboxBench(TestDatabase.H2.create())) {
-            ChannelId channel = bench.newChannel();
-            new ManyRows(bench.database).messages(channel.key(), MANY, "ORDER_KEY_ = 'one'");
-            InboxRow head = bench.head(channel, "one");
+        try (InboxFixture fixture = new InboxFixture(TestDatabase.H2.create())) {
+            ChannelId channel = fixture.newChannel();
+            new ManyRows(fixture.database).messages(channel.key(), MANY, "ORDER_KEY_ = 'one'");
+            InboxRow head = fixture.head(channel, "one");
 
-            bench.call(session -> {
+            fixture.call(session -> {
                 session.inbox().holdBack(head);
                 return head;
             });
 
-            assertThat(bench.database.count("FLW_PUBSUB_INBOX", "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK'"))
+            assertThat(fixture.database.count("FLW_PUBSUB_INBOX", "STATE_ = 'WAITING' and REASON_ = 'HELD_BACK'"))
                     .isEqualTo(MANY);
         }
     }

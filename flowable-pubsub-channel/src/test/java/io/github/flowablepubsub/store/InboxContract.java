@@ -27,7 +27,7 @@ abstract class InboxContract
                 OperatorRowContract {
 
     private final TestDatabase kind;
-    private @Nullable InboxBench bench;
+    private @Nullable InboxFixture fixture;
 
     InboxContract(TestDatabase kind) {
         this.kind = kind;
@@ -35,16 +35,16 @@ abstract class InboxContract
 
     @BeforeAll
     void start() {
-        bench = new InboxBench(kind);
+        fixture = new InboxFixture(kind);
     }
 
     @AfterAll
     void stop() {
-        bench().close();
+        fixture().close();
     }
 
     @Override
-    public InboxBench bench() {
-        return Objects.requireNonNull(bench);
+    public InboxFixture fixture() {
+        return Objects.requireNonNull(fixture);
     }
 }

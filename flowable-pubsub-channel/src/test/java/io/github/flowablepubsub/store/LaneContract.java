@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
 interface LaneContract {
 
     RowChange DONE = RowChange.done(null);
-    RowChange WAITING = RowChange.waiting(Reason.NO_MATCH, InboxBench.NOON.plusYears(50), null, null);
+    RowChange WAITING = RowChange.waiting(Reason.NO_MATCH, InboxFixture.NOON.plusYears(50), null, null);
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     @Test
     default void onlyTheOrderKeyLockedByAnotherTransactionIsSkipped() throws Exception {
-        ChannelId channel = bench().newChannel();
-        store(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "KEY"));
+        ChannelId channel = fixture().newChannel();
+        store(InboxFixture.message(channel, "1", "key"), InboxFixture.message(channel, "2", "KEY"));
         CountDownLatch locked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        Future<List<String>> holder = bench().callElsewhere(session -> {
+        Future<List<String>> holder = fixture().callElsewhere(session -> {
             List<String> lane = session.inbox().lockLane(new Lane(channel, "key"));
             locked.countDown();
             StoreContract.await(release);
@@ -45,10 +45,10 @@ interface LaneContract {
         StoreContract.await(locked);
         try {
             Future<List<String>> skipped =
-                    bench().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "key")));
+                    fixture().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "key")));
             assertThat(skipped.get(1, TimeUnit.MINUTES)).isEmpty();
             Future<List<String>> other =
-                    bench().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "KEY")));
+                    fixture().callElsewhere(session -> session.inbox().lockLane(new Lane(channel, "KEY")));
             assertThat(other.get(1, TimeUnit.MINUTES)).containsExactly("KEY");
         } finally {
             release.countDown();
@@ -59,22 +59,22 @@ interface LaneContract {
 
     @Test
     default void anOrderKeyWithoutALockRowCannotBeLocked() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         assertThat(lock(channel, "gone")).isEmpty();
-        assertThat((List<?>) bench().call(session -> session.inbox().existingLanes(channel, List.of("gone"))))
+        assertThat((List<?>) fixture().call(session -> session.inbox().existingLanes(channel, List.of("gone"))))
                 .isEmpty();
-        bench().call(session -> session.inbox().createLanes(List.of(new Lane(channel, "gone"))));
+        fixture().call(session -> session.inbox().createLanes(List.of(new Lane(channel, "gone"))));
         assertThat(lock(channel, "gone")).containsExactly("gone");
     }
 
     @Test
     default void onlyTheTransactionThatLocksAnOrderKeyGetsItsMessage() throws Exception {
-        ChannelId channel = bench().newChannel();
-        store(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "key"));
+        ChannelId channel = fixture().newChannel();
+        store(InboxFixture.message(channel, "1", "key"), InboxFixture.message(channel, "2", "key"));
         Lane lane = new Lane(channel, "key");
         CountDownLatch claimed = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        Future<Boolean> holder = bench().callElsewhere(session -> {
+        Future<Boolean> holder = fixture().callElsewhere(session -> {
             InboxRow row = session.claim(lane).row();
             claimed.countDown();
             StoreContract.await(release);
@@ -89,62 +89,63 @@ interface LaneContract {
         assertThat(holder.get(20, TimeUnit.SECONDS)).isTrue();
         InboxRow next = claim(lane).row();
         assertThat(next.messageId()).isEqualTo("2");
-        assertThat(next.publishedAt()).isEqualTo(InboxBench.NOON);
+        assertThat(next.publishedAt()).isEqualTo(InboxFixture.NOON);
     }
 
     @Test
     default void claimingALaneWithoutALockRowFailsButCreatesTheRow_soTheNextClaimSucceeds() {
-        Lane lane = new Lane(bench().newChannel(), "gone");
+        Lane lane = new Lane(fixture().newChannel(), "gone");
         assertThat(claim(lane)).isEqualTo(Claim.NOT_LOCKED);
         assertThat(claim(lane)).isEqualTo(new Claim(true, null));
     }
 
     private Claim claim(Lane lane) {
-        return bench().call(session -> session.claim(lane));
+        return fixture().call(session -> session.claim(lane));
     }
 
     @Test
     default void markingARowDeliveredWritesTheSameColumnsAsTheGeneralUpdate() {
-        ChannelId channel = bench().newChannel();
-        long general = bench().stored(channel, "1", "general", "event");
-        long marked = bench().stored(channel, "2", "marked", "event");
-        bench().inbox
+        ChannelId channel = fixture().newChannel();
+        long general = fixture().stored(channel, "1", "general", "event");
+        long marked = fixture().stored(channel, "2", "marked", "event");
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = 'IN_WORK', LAST_ERROR_ = 'earlier', FINISHED_BY_ = 'anna',"
                         + " EXPIRES_AT_ = RECEIVED_AT_, FAILED_SINCE_ = RECEIVED_AT_, WAITING_SINCE_ = RECEIVED_AT_,"
                         + " ALARMED_AT_ = RECEIVED_AT_ where CHANNEL_KEY_ = '" + channel.key() + "'");
         Triggered triggered = new Triggered(List.of(new Triggered.Receiver("instance", "activity")));
-        InboxRow row = bench().head(channel, "marked");
+        InboxRow row = fixture().head(channel, "marked");
         Function<InboxSession, Integer> mark = session -> session.inbox().markDelivered(row.seen(), 1, triggered, 0);
 
         assertThat(change(general, 0, RowChange.delivered(triggered))).isEqualTo(1);
-        assertThat(bench().call(mark)).isEqualTo(1);
+        assertThat(fixture().call(mark)).isEqualTo(1);
 
-        assertThat(bench().call(mark)).as("twice").isZero();
-        assertThat(bench().row(marked).state()).isEqualTo("DONE");
+        assertThat(fixture().call(mark)).as("twice").isZero();
+        assertThat(fixture().row(marked).state()).isEqualTo("DONE");
         String columns = "STATE_ REASON_ ATTEMPTS_ EXPIRES_AT_ FAILED_SINCE_ LAST_ERROR_ INSTANCE_ID_ TRIGGERED_"
                 + " WAITING_SINCE_ ALARMED_AT_ FINISHED_BY_";
         for (String column : columns.split(" ", -1)) {
             String query = "select " + column + " from FLW_PUBSUB_INBOX where FINISHED_AT_ is not null and ID_ = ";
-            assertThat(bench().database.strings(query + marked))
+            assertThat(fixture().database.strings(query + marked))
                     .as(column)
-                    .isEqualTo(bench().database.strings(query + general));
+                    .isEqualTo(fixture().database.strings(query + general));
         }
     }
 
     private List<String> lock(ChannelId channel, String key) {
-        return bench().call(session -> session.inbox().lockLane(new Lane(channel, key)));
+        return fixture().call(session -> session.inbox().lockLane(new Lane(channel, key)));
     }
 
     @Test
     default void theMessagesOfALaneAreOrderedByPublishTimeAndThenByArrival() {
-        ChannelId channel = bench().newChannel();
-        OffsetDateTime noon = InboxBench.NOON;
+        ChannelId channel = fixture().newChannel();
+        OffsetDateTime noon = InboxFixture.NOON;
         store(
-                InboxBench.message(channel, "late", "key", "event", noon.plusNanos(1000)),
-                InboxBench.message(channel, "other lane", "other", "event", noon.minusYears(1)),
-                InboxBench.message(channel, "same moment, first received", "key", "event", noon));
-        store(InboxBench.message(channel, "same moment, then received", "key", "event", noon));
-        store(InboxBench.message(channel, "early", "key", "event", noon.minusNanos(1000)));
+                InboxFixture.message(channel, "late", "key", "event", noon.plusNanos(1000)),
+                InboxFixture.message(channel, "other lane", "other", "event", noon.minusYears(1)),
+                InboxFixture.message(channel, "same moment, first received", "key", "event", noon));
+        store(InboxFixture.message(channel, "same moment, then received", "key", "event", noon));
+        store(InboxFixture.message(channel, "early", "key", "event", noon.minusNanos(1000)));
         List<String> order = new ArrayList<>();
         for (InboxRow head = head(channel); head != null; head = head(channel)) {
             order.add(head.messageId());
@@ -155,33 +156,33 @@ interface LaneContract {
     }
 
     private @Nullable InboxRow head(ChannelId channel) {
-        return bench().call(session -> session.inbox().oldestOpen(new Lane(channel, "key")));
+        return fixture().call(session -> session.inbox().oldestOpen(new Lane(channel, "key")));
     }
 
     private int change(long id, int attempts, RowChange change) {
-        return bench().call(session -> InboxBench.change(session, id, attempts, change));
+        return fixture().call(session -> InboxFixture.change(session, id, attempts, change));
     }
 
     private void store(NewMessage... messages) {
-        bench().store(messages[0].lane().channel(), List.of(messages));
+        fixture().store(messages[0].lane().channel(), List.of(messages));
     }
 
     @Test
     default void aRowThatChangedSinceItWasReadIsNotUpdated() {
-        ChannelId channel = bench().newChannel();
-        store(InboxBench.message(channel, "1", "key"));
-        long id = bench().head(channel, "key").id();
+        ChannelId channel = fixture().newChannel();
+        store(InboxFixture.message(channel, "1", "key"));
+        long id = fixture().head(channel, "key").id();
         assertThat(change(id, 1, DONE)).as("attempts are not as read").isZero();
         for (String state : List.of("WAITING", "PARKED", "DONE", "DISCARDED")) {
-            bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state + "' where ID_ = " + id);
+            fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = '" + state + "' where ID_ = " + id);
             assertThat(change(id, 0, DONE)).as(state).isZero();
         }
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + id);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + id);
         assertThat(change(id, 0, DONE)).isEqualTo(1);
         assertThat(change(id, 0, DONE)).as("twice").isZero();
-        assertThat(bench().row(id).state()).isEqualTo("DONE");
-        assertThat(bench().row(id).attempts()).isEqualTo(1);
-        assertThat(bench().database.count("FLW_PUBSUB_INBOX", "FINISHED_AT_ is not null and ID_ = " + id))
+        assertThat(fixture().row(id).state()).isEqualTo("DONE");
+        assertThat(fixture().row(id).attempts()).isEqualTo(1);
+        assertThat(fixture().database.count("FLW_PUBSUB_INBOX", "FINISHED_AT_ is not null and ID_ = " + id))
                 .isEqualTo(1);
     }
 
@@ -191,11 +192,11 @@ interface LaneContract {
      */
     @Test
     default void theNextLockHolderSeesThePreviousHoldersChanges() throws Exception {
-        ChannelId channel = bench().newChannel();
-        store(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "key"));
+        ChannelId channel = fixture().newChannel();
+        store(InboxFixture.message(channel, "1", "key"), InboxFixture.message(channel, "2", "key"));
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch finished = new CountDownLatch(1);
-        Future<@Nullable InboxRow> second = bench().callElsewhere(session -> {
+        Future<@Nullable InboxRow> second = fixture().callElsewhere(session -> {
             session.inbox().existingLanes(channel, List.of("key"));
             session.inbox().oldestOpen(new Lane(channel, "key"));
             begun.countDown();
@@ -204,7 +205,7 @@ interface LaneContract {
             return session.inbox().oldestOpen(new Lane(channel, "key"));
         });
         StoreContract.await(begun);
-        InboxRow first = bench().head(channel, "key");
+        InboxRow first = fixture().head(channel, "key");
         assertThat(first.messageId()).isEqualTo("1");
         change(first.id(), 0, DONE);
         finished.countDown();
@@ -216,45 +217,45 @@ interface LaneContract {
     /** As after a crash, nothing is committed, the lock is released, and the row is unchanged. */
     @Test
     default void aFailedTransactionReleasesTheLaneLockAndLeavesTheInboxRowUnchanged() {
-        ChannelId channel = bench().newChannel();
-        store(InboxBench.message(channel, "1", "key"));
-        long id = bench().head(channel, "key").id();
+        ChannelId channel = fixture().newChannel();
+        store(InboxFixture.message(channel, "1", "key"));
+        long id = fixture().head(channel, "key").id();
         Function<InboxSession, Integer> failing = session -> {
             session.inbox().lockLane(new Lane(channel, "key"));
-            InboxBench.change(session, id, 0, DONE);
+            InboxFixture.change(session, id, 0, DONE);
             session.inbox().addMatchKeys(id, "event", List.of("c"));
             throw new IllegalStateException("the process failed");
         };
-        assertThat(catchThrowable(() -> bench().call(failing))).hasMessageContaining("the process failed");
+        assertThat(catchThrowable(() -> fixture().call(failing))).hasMessageContaining("the process failed");
         assertThat(lock(channel, "key")).hasSize(1);
-        assertThat(bench().row(id).state()).isEqualTo("OPEN");
-        assertThat(bench().row(id).attempts()).isZero();
-        assertThat(bench().database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + id))
+        assertThat(fixture().row(id).state()).isEqualTo("OPEN");
+        assertThat(fixture().row(id).attempts()).isZero();
+        assertThat(fixture().database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + id))
                 .isZero();
     }
 
     @Test
     default void aWaitingMessageHoldsBackLaterMessagesOfItsEvent_whichAreReleasedOneByOne() {
-        ChannelId channel = bench().newChannel();
-        OffsetDateTime noon = InboxBench.NOON;
+        ChannelId channel = fixture().newChannel();
+        OffsetDateTime noon = InboxFixture.NOON;
         store(
-                InboxBench.message(channel, "waiting", "key", "a", noon),
-                InboxBench.message(channel, "other event", "key", "b", noon),
-                InboxBench.message(channel, "same moment", "key", "a", noon),
-                InboxBench.message(channel, "later", "key", "a", noon.plusNanos(1000)),
-                InboxBench.message(channel, "other case", "key", "A", noon.plusNanos(1000)),
-                InboxBench.message(channel, "no event", "key", null, noon.plusNanos(1000)));
-        InboxRow waiting = bench().head(channel, "key");
+                InboxFixture.message(channel, "waiting", "key", "a", noon),
+                InboxFixture.message(channel, "other event", "key", "b", noon),
+                InboxFixture.message(channel, "same moment", "key", "a", noon),
+                InboxFixture.message(channel, "later", "key", "a", noon.plusNanos(1000)),
+                InboxFixture.message(channel, "other case", "key", "A", noon.plusNanos(1000)),
+                InboxFixture.message(channel, "no event", "key", null, noon.plusNanos(1000)));
+        InboxRow waiting = fixture().head(channel, "key");
         assertThat(waiting.messageId()).isEqualTo("waiting");
         change(waiting.id(), 0, WAITING);
-        InboxRow other = bench().head(channel, "key");
+        InboxRow other = fixture().head(channel, "key");
         assertThat(other.messageId()).isEqualTo("other event");
         assertThat(other.isBehindSameEvent()).isFalse();
         change(other.id(), 0, DONE);
-        InboxRow blocked = bench().head(channel, "key");
+        InboxRow blocked = fixture().head(channel, "key");
         assertThat(blocked.messageId()).isEqualTo("same moment");
         assertThat(blocked.isBehindSameEvent()).isTrue();
-        bench().call(session -> {
+        fixture().call(session -> {
             session.inbox().holdBack(blocked);
             return blocked;
         });
@@ -269,27 +270,27 @@ interface LaneContract {
         assertThat(oldestHeldBack(channel, "a")).isEqualTo(blocked.id());
         assertThat(oldestHeldBack(channel, "A")).isNull();
 
-        assertThat((boolean) bench().call(session -> session.inbox().open(waiting.id())))
+        assertThat((boolean) fixture().call(session -> session.inbox().open(waiting.id())))
                 .isTrue();
-        assertThat((boolean) bench().call(session -> session.inbox().open(waiting.id())))
+        assertThat((boolean) fixture().call(session -> session.inbox().open(waiting.id())))
                 .as("twice")
                 .isFalse();
         change(waiting.id(), 1, DONE);
-        assertThat((boolean) bench().call(session -> session.inbox().open(blocked.id())))
+        assertThat((boolean) fixture().call(session -> session.inbox().open(blocked.id())))
                 .isTrue();
-        assertThat(bench().head(channel, "key").messageId()).isEqualTo("same moment");
-        assertThat(bench().head(channel, "key").mayHaveWaited())
+        assertThat(fixture().head(channel, "key").messageId()).isEqualTo("same moment");
+        assertThat(fixture().head(channel, "key").mayHaveWaited())
                 .as("it releases the next")
                 .isTrue();
     }
 
     private List<String> states(ChannelId channel) {
-        return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'").stream()
+        return fixture().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'").stream()
                 .map(row -> row.messageId() + " " + row.state() + " " + row.reason())
                 .toList();
     }
 
     private @Nullable Long oldestHeldBack(ChannelId channel, String event) {
-        return bench().call(session -> session.inbox().oldestHeldBack(new Lane(channel, "key"), event));
+        return fixture().call(session -> session.inbox().oldestHeldBack(new Lane(channel, "key"), event));
     }
 }

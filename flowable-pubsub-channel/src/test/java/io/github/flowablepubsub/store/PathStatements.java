@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.store;
 
-import static io.github.flowablepubsub.store.InboxBench.NOON;
+import static io.github.flowablepubsub.store.InboxFixture.NOON;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -52,7 +52,7 @@ final class PathStatements {
 
     private void store() {
         List<String> ids = backlog.names(Kind.DONE);
-        NewMessage message = InboxBench.message(channel, "new", "new");
+        NewMessage message = InboxFixture.message(channel, "new", "new");
         calls.put("known", () -> inbox.known(channel, ids));
         calls.put("known, one", () -> inbox.known(channel, List.of("new")));
         calls.put("publications", () -> inbox.publications(channel, ids.get(0), "new#0", "new#z"));
@@ -69,7 +69,7 @@ final class PathStatements {
     private void deduplicate() {
         List<String> keys = backlog.names(Kind.DONE);
         var holder = new InboxMapper.Holder(keys.get(0), keys.get(0), null, null, null, null, false, false);
-        NewMessage message = InboxBench.keyed(InboxBench.message(channel, "new", "new"), "new");
+        NewMessage message = InboxFixture.keyed(InboxFixture.message(channel, "new", "new"), "new");
         calls.put("keyHolders", () -> inbox.keyHolders(channel, keys, 1));
         calls.put("keyHolders, one", () -> inbox.keyHolders(channel, keys.subList(0, 1), 1));
         calls.put("takeKeys", () -> inbox.takeKeys(List.of(message)));

@@ -42,24 +42,24 @@ abstract class PlanContract {
     private final ChannelId channel = new ChannelId("fill", "");
     private final Map<String, Long> few = new LinkedHashMap<>();
     private final Map<String, Long> full = new LinkedHashMap<>();
-    private @Nullable InboxBench started;
+    private @Nullable InboxFixture started;
 
     PlanContract(TestDatabase kind) {
         this.kind = kind;
     }
 
-    private InboxBench bench() {
+    private InboxFixture fixture() {
         return Objects.requireNonNull(started);
     }
 
     @BeforeAll
     void fill() {
-        started = new InboxBench(kind);
+        started = new InboxFixture(kind);
         for (int i = 0; i < FEW; i++) {
-            bench().stored(channel, "due" + i, "due" + i, "e");
-            bench().stored(channel, "busy" + i, "busy", "e");
+            fixture().stored(channel, "due" + i, "due" + i, "e");
+            fixture().stored(channel, "busy" + i, "busy", "e");
             for (String state : List.of("waits", "held", "parked", "done")) {
-                bench().stored(channel, state + i, state.equals("held") ? "held" : state + i, "e");
+                fixture().stored(channel, state + i, state.equals("held") ? "held" : state + i, "e");
             }
         }
         sql("update FLW_PUBSUB_INBOX set STATE_ = 'WAITING', REASON_ = 'NO_MATCH' where MESSAGE_ID_ like 'waits%'");
@@ -70,7 +70,7 @@ abstract class PlanContract {
         sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = CURRENT_TIMESTAMP"
                 + " where MESSAGE_ID_ like 'done%'");
         sql("update FLW_PUBSUB_INBOX set ORDER_KEY_ = 'stuck' where MESSAGE_ID_ like 'parked%'");
-        bench().stored(channel, "free", "free", "e");
+        fixture().stored(channel, "free", "free", "e");
         measure(few);
         for (int i = 0; i < DOUBLINGS; i++) {
             sql("insert into FLW_PUBSUB_INBOX (MESSAGE_ID_, ORDER_KEY_, " + COLUMNS + ") select concat(MESSAGE_ID_, '."
@@ -83,7 +83,7 @@ abstract class PlanContract {
                 + " select ID_, EVENT_KEY_, concat('c', ID_) from FLW_PUBSUB_INBOX where STATE_ = 'WAITING'");
         subscribe();
         analyze();
-        assertThat(bench().database.rows("OPEN")).isEqualTo(2L * FEW * FULL + 1);
+        assertThat(fixture().database.rows("OPEN")).isEqualTo(2L * FEW * FULL + 1);
         measure(full);
         System.out.println("Costs on " + kind + " with few rows " + few + ", with " + FULL + " times as many " + full);
     }
@@ -96,24 +96,24 @@ abstract class PlanContract {
 
     @AfterAll
     void stop() {
-        bench().close();
+        fixture().close();
     }
 
     private void sql(String statement) {
-        bench().inbox.sql(statement);
+        fixture().inbox.sql(statement);
     }
 
     /** Updates the query planner's table statistics, as the database eventually does on its own. */
     private void analyze() {
         if (kind == TestDatabase.MARIADB) {
-            bench().database.strings("analyze table FLW_PUBSUB_INBOX, ACT_RU_EVENT_SUBSCR");
+            fixture().database.strings("analyze table FLW_PUBSUB_INBOX, ACT_RU_EVENT_SUBSCR");
         } else {
             sql("analyze");
         }
     }
 
     private void measure(Map<String, Long> costs) {
-        StatementCost cost = new StatementCost(bench());
+        StatementCost cost = new StatementCost(fixture());
         DueFrom from = new DueFrom(channel, DueContract.LONG_AGO);
         Lane free = new Lane(channel, "free");
         costs.put(

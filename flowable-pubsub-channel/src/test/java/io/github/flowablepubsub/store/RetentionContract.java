@@ -19,18 +19,19 @@ import org.junit.jupiter.api.Test;
  */
 interface RetentionContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     /**
      * Runs one retention batch, which clears bodies after one hour and deletes rows after five hours. Returns the
      * number of affected rows.
      */
     private int step(ChannelId channel) {
-        return new Retention(bench().transactions, List.of()).step(channel, Duration.ofHours(1), Duration.ofHours(5));
+        return new Retention(fixture().transactions, List.of()).step(channel, Duration.ofHours(1), Duration.ofHours(5));
     }
 
     private void set(ChannelId channel, String values, String where) {
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set " + values + " where CHANNEL_KEY_ = '" + channel.key() + "' and "
                         + where);
     }
@@ -40,29 +41,29 @@ interface RetentionContract {
     }
 
     private List<InboxTable.Row> rows(ChannelId channel) {
-        return bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
+        return fixture().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
     // Regression test for eventuate-tram-core#46
     @Test
     default void onlyFinishedRowsPastTheirRetentionAreClearedAndRemoved() {
-        ChannelId channel = bench().newChannel();
-        long done = bench().stored(channel, "done", "done", "e");
-        long parked = bench().stored(channel, "parked", "parked", "e");
-        long waiting = bench().waiting(channel, "waiting", "e", null);
-        bench().call(session -> session.inbox().addMatchKeys(waiting, "e", List.of("c")));
+        ChannelId channel = fixture().newChannel();
+        long done = fixture().stored(channel, "done", "done", "e");
+        long parked = fixture().stored(channel, "parked", "parked", "e");
+        long waiting = fixture().waiting(channel, "waiting", "e", null);
+        fixture().call(session -> session.inbox().addMatchKeys(waiting, "e", List.of("c")));
         set(channel, "STATE_ = 'DONE'", "ID_ = " + done);
         set(channel, "STATE_ = 'PARKED'", "ID_ = " + parked);
         // An unfinished row stays, whatever its other columns contain.
         set(channel, "LAST_ERROR_ = 'quotes the body'", "1 = 1");
         finishedHoursAgo(channel, 2);
         assertThat(step(channel)).isEqualTo(1);
-        InboxTable.Row slim = bench().row(done);
+        InboxTable.Row slim = fixture().row(done);
         assertThat(slim.payload()).isNull();
         assertThat(slim.bytes()).isNull();
         assertThat(slim.attributes()).isEqualTo("{}");
         assertThat(slim.error()).isNull();
-        assertThat(bench().row(parked).payload()).isEqualTo("body of parked");
+        assertThat(fixture().row(parked).payload()).isEqualTo("body of parked");
         assertThat(step(channel)).as("cleared already").isZero();
         finishedHoursAgo(channel, 6);
         assertThat(step(channel)).isEqualTo(1);
@@ -70,18 +71,18 @@ interface RetentionContract {
         // If a row was discarded with plain SQL, retention also deletes its leftover rows in FLW_PUBSUB_MATCH_KEY.
         set(channel, "STATE_ = 'DISCARDED'", "ID_ = " + waiting);
         assertThat(step(channel)).isEqualTo(1);
-        assertThat(bench().database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + waiting))
+        assertThat(fixture().database.count("FLW_PUBSUB_MATCH_KEY", "INBOX_ID_ = " + waiting))
                 .isZero();
     }
 
     @Test
     default void aLockedRowIsSkippedAndDoesNotBlockRetention() throws SQLException {
-        ChannelId channel = bench().newChannel();
-        long held = bench().stored(channel, "held", "held", "e");
-        bench().stored(channel, "free", "free", "e");
+        ChannelId channel = fixture().newChannel();
+        long held = fixture().stored(channel, "held", "held", "e");
+        fixture().stored(channel, "free", "free", "e");
         set(channel, "STATE_ = 'DONE'", "1 = 1");
         finishedHoursAgo(channel, 6);
-        try (Connection other = bench().database.source().getConnection();
+        try (Connection other = fixture().database.source().getConnection();
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("select ID_ from FLW_PUBSUB_INBOX where ID_ = " + held + " for update");
@@ -96,18 +97,19 @@ interface RetentionContract {
 
     @Test
     default void aLaneRowIsRemovedOnlyIfItIsOldUnlockedAndHasNoUnfinishedMessages() throws SQLException {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         for (String key : List.of("idle", "locked", "young", "unfinished")) {
-            bench().stored(channel, key, key, "e");
+            fixture().stored(channel, key, key, "e");
         }
         set(channel, "STATE_ = 'DONE'", "ORDER_KEY_ <> 'unfinished'");
-        Retention retention = new Retention(bench().transactions, List.of());
+        Retention retention = new Retention(fixture().transactions, List.of());
         retention.tidyLanes(channel, "");
         assertThat(lockRows(channel)).as("none is a day old").hasSize(4);
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_LANE set CREATED_AT_ = CURRENT_TIMESTAMP - interval '2' day"
                         + " where CHANNEL_KEY_ = '" + channel.key() + "' and ORDER_KEY_ <> 'young'");
-        try (Connection worker = bench().database.source().getConnection();
+        try (Connection worker = fixture().database.source().getConnection();
                 Statement lock = worker.createStatement()) {
             worker.setAutoCommit(false);
             worker.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -122,17 +124,20 @@ interface RetentionContract {
     }
 
     private List<String> lockRows(ChannelId channel) {
-        return bench().database
+        return fixture()
+                .database
                 .strings("select ORDER_KEY_ from FLW_PUBSUB_LANE where CHANNEL_KEY_ = '" + channel.key()
                         + "' order by ORDER_KEY_");
     }
 
     @Test
     default void oneStatementFindsTheChannelsWithRowsToClearOrRemove() {
-        List<ChannelId> channels = List.of(bench().newChannel(), bench().newChannel(), bench().newChannel());
+        List<ChannelId> channels = List.of(
+                fixture().newChannel(), fixture().newChannel(), fixture().newChannel());
         for (int cleared = 0; cleared < 2; cleared++) {
-            long row = bench().stored(channels.get(cleared), "1", "key", "event");
-            bench().inbox
+            long row = fixture().stored(channels.get(cleared), "1", "key", "event");
+            fixture()
+                    .inbox
                     .sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE', FINISHED_AT_ = RECEIVED_AT_, CLEARED_ = "
                             + cleared + " where ID_ = " + row);
         }
@@ -142,7 +147,7 @@ interface RetentionContract {
     }
 
     private List<ChannelId> due(List<ChannelId> channels, long withBody, long cleared) {
-        return bench().call(session -> session.cleanup()
+        return fixture().call(session -> session.cleanup()
                 .dueForRetention(channels.stream()
                         .map(channel -> new CleanupMapper.Ages(channel, withBody, cleared))
                         .toList()));

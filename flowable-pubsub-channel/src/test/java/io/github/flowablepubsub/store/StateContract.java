@@ -30,42 +30,42 @@ interface StateContract {
         return thread;
     });
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     private TableState state(ChannelId... channels) {
-        return new TableState(bench().transactions, () -> List.of(channels), Duration.ofMillis(50), READER);
+        return new TableState(fixture().transactions, () -> List.of(channels), Duration.ofMillis(50), READER);
     }
 
     @Test
     default void rowsAreCountedByChannelAndState() {
-        ChannelId channel = bench().newChannel();
-        ChannelId empty = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
+        ChannelId empty = fixture().newChannel();
         TableState table = state(channel, empty);
-        bench().stored(channel, "o1", "o1", "e");
-        bench().stored(channel, "o2", "o2", "e");
-        bench().waiting(channel, "w", "e", null);
-        long parked = bench().stored(channel, "p", "p", "e");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + parked);
+        fixture().stored(channel, "o1", "o1", "e");
+        fixture().stored(channel, "o2", "o2", "e");
+        fixture().waiting(channel, "w", "e", null);
+        long parked = fixture().stored(channel, "p", "p", "e");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + parked);
         Snapshot first = table.look(Duration.ofMinutes(1));
         assertThat(first.at()).isNotNull();
         assertThat(first.rows(channel.key(), MessageState.OPEN)).isEqualTo(2);
         assertThat(first.rows(channel.key(), MessageState.WAITING)).isEqualTo(1);
         assertThat(first.rows(channel.key(), MessageState.PARKED)).isEqualTo(1);
         assertThat(first.rows()).containsEntry(new TableState.Rows(empty.key(), MessageState.OPEN), 0L);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + parked);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + parked);
         eventually("after plain SQL", () -> table.look().rows(channel.key(), MessageState.PARKED) == 0);
     }
 
     @Test
     default void rowsOfAnUnknownChannelAreCounted() {
-        ChannelId gone = bench().newChannel();
+        ChannelId gone = fixture().newChannel();
         TableState table = state();
         assertThat(table.look(Duration.ofMinutes(1)).rows(gone.key(), MessageState.PARKED))
                 .isZero();
-        long parked = bench().stored(gone, "p", "p", "e");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + parked);
-        bench().stored(gone, "o", "o", "e");
-        bench().waiting(gone, "w", "e", null);
+        long parked = fixture().stored(gone, "p", "p", "e");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + parked);
+        fixture().stored(gone, "o", "o", "e");
+        fixture().waiting(gone, "w", "e", null);
         eventually("counted", () -> table.look().rows(gone.key(), MessageState.PARKED) == 1);
         eventually("counted", () -> table.look().rows(gone.key(), MessageState.OPEN) == 1);
         eventually("counted", () -> table.look().rows(gone.key(), MessageState.WAITING) == 1);
@@ -77,16 +77,20 @@ interface StateContract {
      */
     @Test
     default void theAgeOfTheOldestRowIsReportedForEachState() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         Map<MessageState, Long> rows = Map.of(
-                MessageState.OPEN, bench().stored(channel, "o", "o", "e"),
-                MessageState.WAITING, bench().waiting(channel, "w", "e", null),
-                MessageState.PARKED, bench().stored(channel, "p", "p", "e"));
-        bench().inbox
+                MessageState.OPEN, fixture().stored(channel, "o", "o", "e"),
+                MessageState.WAITING, fixture().waiting(channel, "w", "e", null),
+                MessageState.PARKED, fixture().stored(channel, "p", "p", "e"));
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where STATE_ in ('WAITING', 'PARKED')"
                         + " and ID_ not in (" + rows.get(MessageState.WAITING) + ")");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + rows.get(MessageState.PARKED));
-        bench().inbox
+        fixture()
+                .inbox
+                .sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED' where ID_ = " + rows.get(MessageState.PARKED));
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set RECEIVED_AT_ = '2020-01-01 00:00:00' where CHANNEL_KEY_ = '"
                         + channel.key() + "'");
         TableState table = state(channel);
@@ -96,24 +100,27 @@ interface StateContract {
                 .isLessThan(Duration.ofDays(1));
         assertThat(snapshot.oldest(MessageState.WAITING)).isGreaterThan(Duration.ofDays(1000));
         assertThat(snapshot.oldest(MessageState.PARKED)).isGreaterThan(Duration.ofDays(1000));
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = '2020-01-01 00:00:00' where STATE_ = 'OPEN'"
                         + " and CHANNEL_KEY_ = '" + channel.key() + "'");
         eventually("overdue", () -> table.look().oldest(MessageState.OPEN).toDays() > 1000);
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
         eventually("nothing left", () -> table.look().oldest(MessageState.OPEN).isZero());
     }
 
     /** The measured age triggers the alert for an order key whose oldest message keeps failing. */
     @Test
     default void theAgeOfAHeldBackRowCountsFromItsPredecessorsFailure() {
-        ChannelId channel = bench().newChannel();
-        long failing = bench().stored(channel, "failing", "key", "e");
-        long behind = bench().stored(channel, "behind", "key", "e");
-        bench().inbox
+        ChannelId channel = fixture().newChannel();
+        long failing = fixture().stored(channel, "failing", "key", "e");
+        long behind = fixture().stored(channel, "behind", "key", "e");
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = '2037-01-01 00:00:00',"
                         + " FAILED_SINCE_ = '2020-01-01 00:00:00' where ID_ = " + failing);
-        bench().inbox
+        fixture()
+                .inbox
                 .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null, RECEIVED_AT_ = '2000-01-01 00:00:00'"
                         + " where ID_ = " + behind);
 
@@ -121,7 +128,7 @@ interface StateContract {
                 Instant.now().minus(state(channel).look(Duration.ofMinutes(1)).oldest(MessageState.OPEN));
 
         assertThat(since).isBetween(Instant.parse("2019-12-30T00:00:00Z"), Instant.parse("2020-01-03T00:00:00Z"));
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where CHANNEL_KEY_ = '" + channel.key() + "'");
     }
 
     /**
@@ -144,16 +151,17 @@ interface StateContract {
             """)
     default void theAgeOfAFailingRowIsReported(
             Reason reason, int attempts, String columns, Reason expected, String sinceYear) {
-        ChannelId channel = bench().newChannel();
-        long row = bench().stored(channel, "failing", "key", "e");
-        bench().inbox
+        ChannelId channel = fixture().newChannel();
+        long row = fixture().stored(channel, "failing", "key", "e");
+        fixture()
+                .inbox
                 .sql(
                         "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = '2000-06-01', REASON_ = '%s', ATTEMPTS_ = %d, %s where ID_ = %d"
                                 .formatted(reason, attempts, columns, row));
 
         Snapshot snapshot = state(channel).look(Duration.ofMinutes(1));
 
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + row);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + row);
         assertThat(snapshot.at()).isNotNull();
         if (expected == null) {
             assertThat(snapshot.failing()).isEmpty();
@@ -172,7 +180,7 @@ interface StateContract {
         AtomicInteger readings = new AtomicInteger();
         CountDownLatch hangs = new CountDownLatch(1);
         TableState table = new TableState(
-                bench().transactions,
+                fixture().transactions,
                 () -> {
                     if (readings.incrementAndGet() == 2) {
                         StoreContract.await(hangs);

@@ -64,7 +64,7 @@ abstract class StatisticsContract {
     private static final Set<String> INNODB_SCANS = Set.of("awaited", "variables", "variablesWithin");
 
     private final Database database;
-    private final InboxBench bench;
+    private final InboxFixture fixture;
     private final boolean postgres;
     private final List<String> names = new ArrayList<>();
     private Map<String, String> afterEmpty = Map.of();
@@ -73,7 +73,7 @@ abstract class StatisticsContract {
 
     StatisticsContract(TestDatabase kind) {
         this.database = kind.create();
-        this.bench = new InboxBench(database);
+        this.fixture = new InboxFixture(database);
         this.postgres = kind != TestDatabase.MARIADB;
     }
 
@@ -99,7 +99,7 @@ abstract class StatisticsContract {
 
     @AfterAll
     void stop() {
-        bench.close();
+        fixture.close();
     }
 
     @Test
@@ -170,7 +170,7 @@ abstract class StatisticsContract {
 
     /** Runs each call of {@code PathStatements}, rolls it back, and returns the number of rows that each call read. */
     private Map<String, Long> rowsRead(Backlog backlog, String suffix, String setting) {
-        return bench.call(session -> {
+        return fixture.call(session -> {
             SqlSession sql = Objects.requireNonNull(Context.getCommandContext())
                     .getSession(DbSqlSession.class)
                     .getSqlSession();

@@ -30,22 +30,23 @@ import org.junit.jupiter.api.Test;
  */
 interface StoreContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     @Test
     default void aRedeliveryGetsNoSecondRow() {
-        ChannelId channel = bench().newChannel();
-        NewMessage one = InboxBench.message(channel, "1", "key");
-        NewMessage two = InboxBench.message(channel, "2", "key");
-        Deduplicated first = bench().store(channel, List.of(one, two, one));
+        ChannelId channel = fixture().newChannel();
+        NewMessage one = InboxFixture.message(channel, "1", "key");
+        NewMessage two = InboxFixture.message(channel, "2", "key");
+        Deduplicated first = fixture().store(channel, List.of(one, two, one));
         assertThat(first.fresh()).containsExactly(one, two);
         assertThat(first.duplicateIds()).containsExactly("1");
-        Deduplicated again = bench().store(channel, List.of(two, one));
+        Deduplicated again = fixture().store(channel, List.of(two, one));
         assertThat(again.fresh()).isEmpty();
         assertThat(again.duplicateIds()).containsExactly("2", "1");
         assertThat(rows(channel)).hasSize(2);
-        ChannelId other = bench().newChannel();
-        assertThat(bench().store(other, List.of(InboxBench.message(other, "1", "key")))
+        ChannelId other = fixture().newChannel();
+        assertThat(fixture()
+                        .store(other, List.of(InboxFixture.message(other, "1", "key")))
                         .fresh())
                 .as("another channel's")
                 .hasSize(1);
@@ -53,33 +54,33 @@ interface StoreContract {
 
     @Test
     default void aMessageWithTheSameIdButAnotherPublishTimeAndBodyGetsItsOwnRow() {
-        ChannelId channel = bench().newChannel();
-        NewMessage one = InboxBench.message(channel, "1", "key");
-        NewMessage other = InboxBench.message(
+        ChannelId channel = fixture().newChannel();
+        NewMessage one = InboxFixture.message(channel, "1", "key");
+        NewMessage other = InboxFixture.message(
                 channel,
                 "1",
                 "key",
                 "event",
-                InboxBench.NOON.plusNanos(1000),
+                InboxFixture.NOON.plusNanos(1000),
                 "other".getBytes(StandardCharsets.UTF_8));
-        bench().store(channel, List.of(one, other));
-        bench().store(channel, List.of(other, one));
+        fixture().store(channel, List.of(one, other));
+        fixture().store(channel, List.of(other, one));
         assertThat(rows(channel)).extracting(InboxTable.Row::payload).containsExactlyInAnyOrder("body of 1", "other");
     }
 
     @Test
     default void twoWritersOfTheSameMessagesStoreThemOnce() throws Exception {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<NewMessage> messages = IntStream.range(0, 50)
-                .mapToObj(i -> InboxBench.message(channel, "m" + i, "key" + i % 7))
+                .mapToObj(i -> InboxFixture.message(channel, "m" + i, "key" + i % 7))
                 .toList();
         CyclicBarrier together = new CyclicBarrier(2);
         Callable<Integer> writer = () -> {
             together.await(1, TimeUnit.MINUTES);
             return storeUntilDone(channel, messages);
         };
-        Future<Integer> one = bench().elsewhere(writer);
-        Future<Integer> two = bench().elsewhere(writer);
+        Future<Integer> one = fixture().elsewhere(writer);
+        Future<Integer> two = fixture().elsewhere(writer);
         assertThat(one.get(60, TimeUnit.SECONDS) + two.get(60, TimeUnit.SECONDS))
                 .as("new ones")
                 .isEqualTo(50);
@@ -93,7 +94,7 @@ interface StoreContract {
     private int storeUntilDone(ChannelId channel, List<NewMessage> messages) {
         while (true) {
             try {
-                return bench().store(channel, messages).fresh().size();
+                return fixture().store(channel, messages).fresh().size();
             } catch (RuntimeException e) {
                 if (!DatabaseFailures.isDuplicateKey(e) && DatabaseFailures.kind(e) == FailureKind.PROCESS) {
                     throw e;
@@ -104,50 +105,53 @@ interface StoreContract {
 
     @Test
     default void oneRejectedMessageRollsBackItsWholeBatch() {
-        ChannelId channel = bench().newChannel();
-        NewMessage good = InboxBench.message(channel, "1", "key");
-        NewMessage tooLong = InboxBench.message(channel, "2", "k".repeat(256));
-        assertThat(catchThrowable(() -> bench().store(channel, List.of(good, tooLong))))
+        ChannelId channel = fixture().newChannel();
+        NewMessage good = InboxFixture.message(channel, "1", "key");
+        NewMessage tooLong = InboxFixture.message(channel, "2", "k".repeat(256));
+        assertThat(catchThrowable(() -> fixture().store(channel, List.of(good, tooLong))))
                 .isInstanceOf(RuntimeException.class);
         assertThat(rows(channel)).isEmpty();
-        assertThat(bench().database.count("FLW_PUBSUB_LANE", "CHANNEL_KEY_ = '" + channel.key() + "'"))
+        assertThat(fixture().database.count("FLW_PUBSUB_LANE", "CHANNEL_KEY_ = '" + channel.key() + "'"))
                 .isZero();
     }
 
     @Test
     default void countingRedeliveriesSkipsALockedRowInsteadOfWaitingForIt() throws Exception {
-        ChannelId channel = bench().newChannel();
-        bench().store(
+        ChannelId channel = fixture().newChannel();
+        fixture()
+                .store(
                         channel,
-                        List.of(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "other")));
+                        List.of(
+                                InboxFixture.message(channel, "1", "key"),
+                                InboxFixture.message(channel, "2", "other")));
         CountDownLatch locked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        long inWork = bench().head(channel, "key").id();
-        Future<Integer> work = bench().callElsewhere(session -> {
-            int changed = InboxBench.change(session, inWork, 0, LaneContract.DONE);
+        long inWork = fixture().head(channel, "key").id();
+        Future<Integer> work = fixture().callElsewhere(session -> {
+            int changed = InboxFixture.change(session, inWork, 0, LaneContract.DONE);
             locked.countDown();
             await(release);
             return changed;
         });
         await(locked);
-        assertThat(bench().store.countDuplicates(channel, List.of("1", "2", "3")))
+        assertThat(fixture().store.countDuplicates(channel, List.of("1", "2", "3")))
                 .containsExactly("1");
         release.countDown();
         assertThat(work.get(20, TimeUnit.SECONDS)).isEqualTo(1);
         assertThat(rows(channel)).extracting(InboxTable.Row::duplicates).containsExactly(0, 1);
-        bench().store.countDuplicates(channel, List.of("1"));
+        fixture().store.countDuplicates(channel, List.of("1"));
         assertThat(rows(channel)).extracting(InboxTable.Row::duplicates).containsExactly(1, 1);
     }
 
     /** Storing must not wait for the row lock or the lane lock of a running delivery. */
     @Test
     default void storingDoesNotWaitForALockedOrderKey() throws Exception {
-        ChannelId channel = bench().newChannel();
-        NewMessage first = InboxBench.message(channel, "1", "key");
-        bench().store(channel, List.of(first));
+        ChannelId channel = fixture().newChannel();
+        NewMessage first = InboxFixture.message(channel, "1", "key");
+        fixture().store(channel, List.of(first));
         CountDownLatch locked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        Future<List<String>> work = bench().callElsewhere(session -> {
+        Future<List<String>> work = fixture().callElsewhere(session -> {
             List<String> lane = session.inbox().lockLane(new Lane(channel, "key"));
             locked.countDown();
             await(release);
@@ -155,8 +159,9 @@ interface StoreContract {
         });
         await(locked);
         try {
-            Deduplicated stored = bench().elsewhere(
-                            () -> bench().store(channel, List.of(first, InboxBench.message(channel, "2", "key"))))
+            Deduplicated stored = fixture()
+                    .elsewhere(
+                            () -> fixture().store(channel, List.of(first, InboxFixture.message(channel, "2", "key"))))
                     .get(1, TimeUnit.MINUTES);
             assertThat(stored.fresh()).hasSize(1);
         } finally {
@@ -166,7 +171,7 @@ interface StoreContract {
     }
 
     private List<InboxTable.Row> rows(ChannelId channel) {
-        return new ArrayList<>(bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'"));
+        return new ArrayList<>(fixture().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'"));
     }
 
     /** Waits inside a transaction for a signal from another thread. */
@@ -183,19 +188,19 @@ interface StoreContract {
     /** When Google retries a publish internally, the copies share a message id but may differ in their publish time. */
     @Test
     default void theSameMessageIdAndContentWithASlightlyDifferentPublishTimeIsADuplicate() {
-        ChannelId channel = bench().newChannel();
-        bench().store(channel, List.of(published(channel, "a", 0), published(channel, "a", 35)));
-        bench().store(channel, List.of(published(channel, "a", -35)));
+        ChannelId channel = fixture().newChannel();
+        fixture().store(channel, List.of(published(channel, "a", 0), published(channel, "a", 35)));
+        fixture().store(channel, List.of(published(channel, "a", -35)));
         assertThat(rows(channel)).hasSize(1);
 
-        bench().store(channel, List.of(published(channel, "other topic", 10), published(channel, "other topic", 20)));
-        bench().store(channel, List.of(published(channel, "other topic", 45)));
+        fixture().store(channel, List.of(published(channel, "other topic", 10), published(channel, "other topic", 20)));
+        fixture().store(channel, List.of(published(channel, "other topic", 45)));
         assertThat(rows(channel)).extracting(InboxTable.Row::payload).containsExactly("a", "other topic");
     }
 
     @Test
     default void aDifferentMessageThatReusesAMessageIdIsStored() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         NewMessage first = published(channel, "", 0);
         NewMessage otherAttributes = new NewMessage(
                 channel,
@@ -213,28 +218,29 @@ interface StoreContract {
                 null);
         List<NewMessage> all =
                 List.of(first, otherAttributes, published(channel, "other body", 5), published(channel, "", 120_000));
-        all.forEach(message -> bench().store(channel, List.of(message)));
-        bench().store(channel, all);
+        all.forEach(message -> fixture().store(channel, List.of(message)));
+        fixture().store(channel, all);
         assertThat(rows(channel)).hasSize(4);
     }
 
     private static NewMessage published(ChannelId channel, String body, int millis) {
-        return InboxBench.message(
+        return InboxFixture.message(
                 channel,
                 "1",
                 "key",
                 "event",
-                InboxBench.NOON.plus(Duration.ofMillis(millis)),
+                InboxFixture.NOON.plus(Duration.ofMillis(millis)),
                 body.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
     default void everyCopyOfAMessageInOneBatchIncrementsItsDuplicateCount() {
-        ChannelId channel = bench().newChannel();
-        bench().store(
+        ChannelId channel = fixture().newChannel();
+        fixture()
+                .store(
                         channel,
-                        List.of(InboxBench.message(channel, "1", "key"), InboxBench.message(channel, "2", "key")));
-        bench().store.countDuplicates(channel, List.of("1", "2", "1", "1"));
+                        List.of(InboxFixture.message(channel, "1", "key"), InboxFixture.message(channel, "2", "key")));
+        fixture().store.countDuplicates(channel, List.of("1", "2", "1", "1"));
         assertThat(rows(channel)).extracting(InboxTable.Row::duplicates).containsExactly(3, 1);
     }
 }

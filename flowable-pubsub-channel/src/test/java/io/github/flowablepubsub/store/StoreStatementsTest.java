@@ -40,18 +40,18 @@ class StoreStatementsTest {
                     List.of(),
                     MessageStore.PUBLISH_RETRY_TOLERANCE);
             List<NewMessage> plain = IntStream.range(0, 20)
-                    .mapToObj(i -> InboxBench.message(CHANNEL, "p" + i, "key" + i))
+                    .mapToObj(i -> InboxFixture.message(CHANNEL, "p" + i, "key" + i))
                     .toList();
             List<NewMessage> keyed = plain.stream()
-                    .map(message -> InboxBench.keyed(
-                            InboxBench.message(CHANNEL, "k" + message.messageId(), message.orderKey() + "k"),
+                    .map(message -> InboxFixture.keyed(
+                            InboxFixture.message(CHANNEL, "k" + message.messageId(), message.orderKey() + "k"),
                             message.messageId()))
                     .toList();
             counted.begin(Thread.currentThread().getName()::equals);
-            store.store(CHANNEL, plain, InboxBench.keyPolicy(WINDOW));
+            store.store(CHANNEL, plain, InboxFixture.keyPolicy(WINDOW));
             List<Counted> without = counted.end();
             counted.begin(Thread.currentThread().getName()::equals);
-            store.store(CHANNEL, keyed, InboxBench.keyPolicy(WINDOW));
+            store.store(CHANNEL, keyed, InboxFixture.keyPolicy(WINDOW));
             List<Counted> with = counted.end();
             assertThat(without)
                     .hasSize(4)

@@ -27,14 +27,14 @@ class SubscriptionSearchTest {
     @Test
     void theReceiverSearchReadsNoMoreRowsThanFlowablesOwnQuery() {
         Database database = TestDatabase.POSTGRES.create();
-        try (InboxBench bench = new InboxBench(database)) {
+        try (InboxFixture fixture = new InboxFixture(database)) {
             database.update("insert into ACT_RU_EVENT_SUBSCR (ID_, EVENT_TYPE_, CREATED_)"
                     + " select 's' || n, 'signal', now() from generate_series(1, 50000) n");
             database.update("insert into ACT_RU_EVENT_SUBSCR (ID_, EVENT_TYPE_, SCOPE_TYPE_, CONFIGURATION_, CREATED_)"
                     + " select 'e' || n, 'paid', 'bpmn', 'key' || n, now() from generate_series(1, 3) n");
             database.update("analyze ACT_RU_EVENT_SUBSCR");
 
-            long flowables = rowsRead(bench, sql -> assertThat(CommandContextUtil.getProcessEngineConfiguration()
+            long flowables = rowsRead(fixture, sql -> assertThat(CommandContextUtil.getProcessEngineConfiguration()
                             .getRuntimeService()
                             .createEventSubscriptionQuery()
                             .eventType("paid")
@@ -45,7 +45,7 @@ class SubscriptionSearchTest {
                             .endOr()
                             .list())
                     .hasSize(1));
-            long ours = rowsRead(bench, sql -> assertThat(sql.<Object>selectList(
+            long ours = rowsRead(fixture, sql -> assertThat(sql.<Object>selectList(
                             EngineMapper.class.getName() + ".subscriptions",
                             Map.of("event", "paid", "scopeType", "bpmn", "many", List.of("key1"))))
                     .hasSize(1));
@@ -54,8 +54,8 @@ class SubscriptionSearchTest {
         }
     }
 
-    private static long rowsRead(InboxBench bench, Consumer<SqlSession> search) {
-        return bench.call(session -> {
+    private static long rowsRead(InboxFixture fixture, Consumer<SqlSession> search) {
+        return fixture.call(session -> {
             SqlSession sql =
                     Context.getCommandContext().getSession(DbSqlSession.class).getSqlSession();
             try {

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
  */
 interface WakeUpContract {
 
-    InboxBench bench();
+    InboxFixture fixture();
 
     @Test
     default void waitingRowsArePagedByRowId() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<Long> rows = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            rows.add(bench().waiting(channel, "p" + i, "e", null));
+            rows.add(fixture().waiting(channel, "p" + i, "e", null));
         }
         long first = rows.get(0);
         assertThat(pageEnd(first - 1, 2)).isEqualTo(rows.get(1));
@@ -39,18 +39,18 @@ interface WakeUpContract {
     }
 
     private @Nullable Long pageEnd(long after, int limit) {
-        return bench().call(session -> session.inbox().waitingPageEnd(Reason.NO_MATCH, after, limit));
+        return fixture().call(session -> session.inbox().waitingPageEnd(Reason.NO_MATCH, after, limit));
     }
 
     @Test
     default void onlyUnlockedWaitingRowsAreReopened() throws Exception {
-        ChannelId channel = bench().newChannel();
-        long held = bench().waiting(channel, "held", "e", null);
-        long free = bench().waiting(channel, "free", "e", null);
-        long open = bench().stored(channel, "open", "open", "e");
+        ChannelId channel = fixture().newChannel();
+        long held = fixture().waiting(channel, "held", "e", null);
+        long free = fixture().waiting(channel, "free", "e", null);
+        long open = fixture().stored(channel, "open", "open", "e");
         CountDownLatch locked = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
-        Future<Boolean> holder = bench().callElsewhere(session -> {
+        Future<Boolean> holder = fixture().callElsewhere(session -> {
             boolean opened = session.inbox().open(held);
             locked.countDown();
             StoreContract.await(release);
@@ -59,26 +59,26 @@ interface WakeUpContract {
         StoreContract.await(locked);
         try {
             Future<List<Long>> opened =
-                    bench().callElsewhere(session -> session.inbox().openUnlocked(List.of(free, held, open)));
+                    fixture().callElsewhere(session -> session.inbox().openUnlocked(List.of(free, held, open)));
             assertThat(opened.get(1, TimeUnit.MINUTES)).containsExactly(free);
         } finally {
             release.countDown();
         }
         assertThat(holder.get(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(bench().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'"))
+        assertThat(fixture().inbox.rows("CHANNEL_KEY_ = '" + channel.key() + "'"))
                 .extracting(InboxTable.Row::state)
                 .containsOnly("OPEN");
     }
 
     @Test
     default void waitingRowsAreFoundByTheEventAndCorrelationKeyOfAnEventSubscription() {
-        ChannelId channel = bench().newChannel();
+        ChannelId channel = fixture().newChannel();
         List<Long> rows = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            long row = bench().waiting(channel, "w" + i, "wake", null);
+            long row = fixture().waiting(channel, "w" + i, "wake", null);
             rows.add(row);
             List<String> configurations = List.of("conf" + i % 2, "both", "*");
-            bench().call(session -> session.inbox().addMatchKeys(row, "wake", configurations));
+            fixture().call(session -> session.inbox().addMatchKeys(row, "wake", configurations));
         }
         assertThat(waitingFor("wake", "conf0", 0, 10)).containsExactly(rows.get(0), rows.get(2), rows.get(4));
         assertThat(waitingFor("wake", "both", rows.get(1), 2)).containsExactly(rows.get(2), rows.get(3));
@@ -88,75 +88,82 @@ interface WakeUpContract {
                 .as("another configuration")
                 .isEmpty();
 
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'HELD_BACK' where ID_ = " + rows.get(0));
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + rows.get(2));
-        bench().call(session -> session.inbox().removeMatchKeys(List.of(rows.get(4))));
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'HELD_BACK' where ID_ = " + rows.get(0));
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN' where ID_ = " + rows.get(2));
+        fixture().call(session -> session.inbox().removeMatchKeys(List.of(rows.get(4))));
         assertThat(waitingFor("wake", "conf0", 0, 10)).isEmpty();
     }
 
     private List<Long> waitingFor(String event, String configuration, long after, int limit) {
-        return bench().call(session -> session.inbox().waitingFor(event, configuration, after, limit).stream()
+        return fixture().call(session -> session.inbox().waitingFor(event, configuration, after, limit).stream()
                 .map(WaitingRow::id)
                 .toList());
     }
 
     @Test
     default void aQueryFindsEventSubscriptionsWhoseMatchingMessageIsStillWaiting() {
-        bench().node.deployEvents(Map.of("e.event", Models.EVENT)).deployProcess(Models.PROCESS);
-        String instance = bench().node
+        fixture().node.deployEvents(Map.of("e.event", Models.EVENT)).deployProcess(Models.PROCESS);
+        String instance = fixture()
+                .node
                 .engine
                 .getRuntimeService()
                 .startProcessInstanceByKey("order-fulfilment", Map.of("auftragId", "missed"))
                 .getId();
-        String configuration = bench().database
+        String configuration = fixture()
+                .database
                 .strings("select CONFIGURATION_ from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = '" + instance + "'")
                 .get(0);
-        String subscription = bench().database
+        String subscription = fixture()
+                .database
                 .strings("select ID_ from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = '" + instance + "'")
                 .get(0);
-        ChannelId channel = bench().newChannel();
-        long match = bench().waiting(channel, "match", "orderCompleted", null);
-        long other = bench().waiting(channel, "other", "orderCompleted", null);
-        bench().call(session -> session.inbox().addMatchKeys(match, "orderCompleted", List.of(configuration)));
-        bench().call(session -> session.inbox().addMatchKeys(other, "orderCompleted", List.of("other")));
+        ChannelId channel = fixture().newChannel();
+        long match = fixture().waiting(channel, "match", "orderCompleted", null);
+        long other = fixture().waiting(channel, "other", "orderCompleted", null);
+        fixture().call(session -> session.inbox().addMatchKeys(match, "orderCompleted", List.of(configuration)));
+        fixture().call(session -> session.inbox().addMatchKeys(other, "orderCompleted", List.of("other")));
         // Resets the row on each try, because the new event subscription may still cause the row to be reopened.
         await().untilAsserted(() -> {
-            bench().inbox
+            fixture()
+                    .inbox
                     .sql("update FLW_PUBSUB_INBOX set STATE_ = 'WAITING', REASON_ = 'NO_MATCH' where ID_ = " + match);
             List<EngineMapper.Subscribed> missed =
-                    bench().call(session -> session.inbox().missedWakeUps(match - 1, other));
+                    fixture().call(session -> session.inbox().missedWakeUps(match - 1, other));
             assertThat(missed)
                     .containsExactly(new EngineMapper.Subscribed("orderCompleted", configuration, subscription));
         });
-        assertThat((List<?>) bench().call(session -> session.inbox().missedWakeUps(match, other)))
+        assertThat((List<?>) fixture().call(session -> session.inbox().missedWakeUps(match, other)))
                 .isEmpty();
-        bench().database.update("update ACT_RU_EVENT_SUBSCR set TENANT_ID_ = 'north'");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set TENANT_ID_ = 'south' where ID_ = " + match);
-        assertThat((List<?>) bench().call(session -> session.inbox().missedWakeUps(match - 1, other)))
+        fixture().database.update("update ACT_RU_EVENT_SUBSCR set TENANT_ID_ = 'north'");
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set TENANT_ID_ = 'south' where ID_ = " + match);
+        assertThat((List<?>) fixture().call(session -> session.inbox().missedWakeUps(match - 1, other)))
                 .as("another tenant's")
                 .isEmpty();
     }
 
     @Test
     default void aQueryFindsRowsMarkedAsHeldBackThatNoOlderMessageBlocksAnyMore() {
-        ChannelId channel = bench().newChannel();
-        long before = bench().stored(channel, "before", "key", "e");
-        long held = bench().stored(channel, "held", "key", "e");
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'WAITING', REASON_ = 'HELD_BACK' where ID_ = " + held);
+        ChannelId channel = fixture().newChannel();
+        long before = fixture().stored(channel, "before", "key", "e");
+        long held = fixture().stored(channel, "held", "key", "e");
+        fixture()
+                .inbox
+                .sql("update FLW_PUBSUB_INBOX set STATE_ = 'WAITING', REASON_ = 'HELD_BACK' where ID_ = " + held);
         assertThat(orphans(held)).isEmpty();
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set EVENT_KEY_ = 'E' where ID_ = " + before);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set EVENT_KEY_ = 'E' where ID_ = " + before);
         assertThat(orphans(held)).containsExactly(held);
-        bench().inbox
+        fixture()
+                .inbox
                 .sql(
                         "update FLW_PUBSUB_INBOX set EVENT_KEY_ = 'e', STATE_ = 'WAITING', REASON_ = 'NO_MATCH' where ID_ = "
                                 + before);
         assertThat(orphans(held)).isEmpty();
-        bench().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + before);
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DONE' where ID_ = " + before);
         assertThat(orphans(held)).containsExactly(held);
     }
 
     private List<Long> orphans(long held) {
-        return bench().call(session -> session.inbox().heldBackWithoutPredecessor(held - 1, held).stream()
+        return fixture().call(session -> session.inbox().heldBackWithoutPredecessor(held - 1, held).stream()
                 .map(WaitingRow::id)
                 .toList());
     }

@@ -7,8 +7,10 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.github.flowablepubsub.starter.fixtures.PrometheusBeans;
+import io.github.flowablepubsub.starter.fixtures.Promtool;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
+import io.github.flowablepubsub.starter.fixtures.Trend;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +28,6 @@ import org.flowable.eventregistry.api.EventRepositoryService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** The shipped alert rules and dashboard use only metrics that exist. */
 class AlarmsTest {
@@ -49,14 +49,6 @@ class AlarmsTest {
                 <sequenceFlow sourceRef="t" targetRef="e"/></process>
             </definitions>
             """;
-
-    @Configuration(proxyBeanMethods = false)
-    static class Prometheus {
-        @Bean
-        MeterRegistry meterRegistry() {
-            return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        }
-    }
 
     private static Set<String> namesIn(Path file) throws IOException {
         return NAME.matcher(Files.readString(file))
@@ -82,7 +74,7 @@ class AlarmsTest {
         assertThat(asked).hasSizeGreaterThan(15);
         try (TestApp testApp = new TestApp();
                 ConfigurableApplicationContext app = testApp.run(
-                        Prometheus.class,
+                        PrometheusBeans.class,
                         "--flowable.pubsub.policy.buffer.time-to-live=0s",
                         "--flowable.pubsub.relay.sweep-interval=100ms",
                         "--flowable.pubsub.policy.expect-within=1ms")) {
@@ -123,7 +115,7 @@ class AlarmsTest {
                 """;
         try (TestApp testApp = new TestApp();
                 ConfigurableApplicationContext app =
-                        testApp.run(Prometheus.class, "--flowable.cmmn.deploy-resources=false")) {
+                        testApp.run(PrometheusBeans.class, "--flowable.cmmn.deploy-resources=false")) {
             Trend healthy = awaitModelErrors(app, 0);
             // Delete the test app's auto-deployed process, which waits for the same event and would cause a second
             // model error.
@@ -165,7 +157,7 @@ class AlarmsTest {
     void aNodeWithoutConsumersExportsChannelMetricsBeforeItsFirstDelivery() {
         try (TestApp testApp = new TestApp();
                 ConfigurableApplicationContext app =
-                        testApp.run(Prometheus.class, "--flowable.pubsub.subscriber.enabled=false")) {
+                        testApp.run(PrometheusBeans.class, "--flowable.pubsub.subscriber.enabled=false")) {
             assertThat(app.getBean(PrometheusMeterRegistry.class).scrape())
                     .contains(
                             "flowable_pubsub_channel_paused{channel=\"orderReplies\"} 0.0",

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.api.gax.core.NoCredentialsProvider;
 import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.util.Map;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;

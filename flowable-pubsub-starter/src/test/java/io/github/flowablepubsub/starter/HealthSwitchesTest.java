@@ -3,6 +3,8 @@ package io.github.flowablepubsub.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

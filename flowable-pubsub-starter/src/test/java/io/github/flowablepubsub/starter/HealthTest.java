@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.operations.TableState;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.PubSubTopic;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.channel.ReceivedMessage;
 import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.TestInbox;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.modelcheck.Snippets;
 import io.github.flowablepubsub.server.PubSubTopic;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -108,7 +109,7 @@ class MovedDatabaseTest {
         Lab.eventually("a failed attempt", () -> !lab.inbox.rows(failed).isEmpty());
         assertThat(lab.inbox.rows(failed)).extracting(Row::state).containsExactly("OPEN");
 
-        ManualPage.snippet("databases.md", "sequences").lines().forEach(lab.database::strings);
+        Manual.block("docs/databases.md", "sequences").lines().forEach(lab.database::strings);
         lab.inbox.messageInState(message, "DONE");
         assertThat(lab.tasks(instance)).isOne();
     }
@@ -121,7 +122,7 @@ class MovedDatabaseTest {
 
         assertThat(discard(parked).toString()).contains("flw_pubsub_audit_id__seq", "select setval");
 
-        ManualPage.snippet("databases.md", "sequences").lines().forEach(lab.database::strings);
+        Manual.block("docs/databases.md", "sequences").lines().forEach(lab.database::strings);
         assertThat(discard(parked)).isInstanceOf(RepairResult.Done.class);
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.PubSubTopic;
 import io.github.flowablepubsub.server.TestInbox;
+import io.github.flowablepubsub.starter.fixtures.CloudApp;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.Test;

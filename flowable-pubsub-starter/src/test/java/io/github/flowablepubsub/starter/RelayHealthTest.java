@@ -9,6 +9,9 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.PrometheusBeans;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
@@ -49,7 +52,7 @@ class RelayHealthTest {
 
     @Test
     void healthIsDownWhileTheRelayKeepsFailing() {
-        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.sweep-interval=200ms")) {
+        try (var app = testApp.run(PrometheusBeans.class, "--flowable.pubsub.relay.sweep-interval=200ms")) {
             JdbcTemplate sql = app.getBean(JdbcTemplate.class);
             sql.execute("alter table FLW_PUBSUB_INBOX rename column FAILED_SINCE_ to GONE_");
             testApp.server.publish("replies", "{\"auftragId\": \"1\"}");
@@ -65,7 +68,7 @@ class RelayHealthTest {
     @Test
     void theRelayAddsThreadsWhenDeliveriesHang_andMetricsAndHealthCountThoseDeliveries() {
         CountDownLatch service = new CountDownLatch(1);
-        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=2s")) {
+        try (var app = testApp.run(PrometheusBeans.class, "--flowable.pubsub.relay.stuck-after=2s")) {
             app.getBeanFactory().registerSingleton("service", (JavaDelegate)
                     execution -> Uninterruptibles.awaitUninterruptibly(service));
             app.getBean(RepositoryService.class)
@@ -91,7 +94,7 @@ class RelayHealthTest {
     @Test
     void healthNamesAHangingLookup() {
         CountDownLatch service = new CountDownLatch(1);
-        try (var app = testApp.run(AlarmsTest.Prometheus.class, "--flowable.pubsub.relay.stuck-after=5s")) {
+        try (var app = testApp.run(PrometheusBeans.class, "--flowable.pubsub.relay.stuck-after=5s")) {
             app.getBeanFactory().registerSingleton("orders", (ReceiverLookup) message -> {
                 Uninterruptibles.awaitUninterruptibly(service);
                 return Optional.empty();
@@ -122,7 +125,7 @@ class RelayHealthTest {
                     .deploy()
                     .getId();
         }
-        try (var app = testApp.run(AlarmsTest.Prometheus.class, database)) {
+        try (var app = testApp.run(PrometheusBeans.class, database)) {
             assertThat(gauge(app, "consumer.up", "channel", "broken")).isZero();
             assertThat(gauge(app, "consumer.paused", "channel", "orderReplies")).isZero();
             app.getBean(EventRepositoryService.class).deleteDeployment(deployment);

@@ -14,6 +14,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.crash.TcpProxy;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.server.FaultyPubSub;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
 import io.grpc.Status;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

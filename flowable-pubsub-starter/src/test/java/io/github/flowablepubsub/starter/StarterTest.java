@@ -11,6 +11,8 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.starter.fixtures.HealthView;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;

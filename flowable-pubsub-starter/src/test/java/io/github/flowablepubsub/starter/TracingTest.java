@@ -10,6 +10,8 @@ import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import brave.propagation.TraceContext;
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.starter.fixtures.CloudApp;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;

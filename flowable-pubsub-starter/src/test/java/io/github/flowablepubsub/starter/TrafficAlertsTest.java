@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.starter.OfficeTraffic.Node;
+import io.github.flowablepubsub.starter.fixtures.Promtool;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

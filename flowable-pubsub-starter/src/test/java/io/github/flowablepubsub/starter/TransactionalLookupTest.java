@@ -11,6 +11,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.TestInbox;
+import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

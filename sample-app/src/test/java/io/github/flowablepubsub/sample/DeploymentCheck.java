@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.sample.QuickStartCopy.Replica;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -206,9 +207,9 @@ class DeploymentCheck {
         app.renameProfile("prod");
         app.replace(SOURCES + "Logins.java", "\"production\"", "\"prod\"");
         app.replace(SOURCES + "Logins.java", "(?s)@Bean\\s+SecurityFilterChain everythingElse.*", "}");
-        assertThat(OWN_CHAIN).containsIgnoringWhitespaces(Manual.snippet("admin-ui.md", "java: matchers"));
+        assertThat(OWN_CHAIN).containsIgnoringWhitespaces(Manual.block("docs/admin-ui.md", "java: matchers"));
         app.add(SOURCES + "OwnChain.java", OWN_CHAIN);
-        app.add(SOURCES + "Erika.java", IDM_USER.replace("STEPS", Manual.snippet("logins.md", "java: idm")));
+        app.add(SOURCES + "Erika.java", IDM_USER.replace("STEPS", Manual.block("docs/logins.md", "java: idm")));
         app.build(false);
 
         try (Replica replica = app.start(environment)) {
@@ -254,7 +255,7 @@ class DeploymentCheck {
 
     /** Returns the path that a curl command of the manual requests. */
     private static String pathOf(String page, String command) throws IOException {
-        return Manual.snippet(page, "command: " + command).strip().replaceFirst(".*localhost:8080", "");
+        return Manual.block("docs/" + page, "command: " + command).strip().replaceFirst(".*localhost:8080", "");
     }
 
     private void publish(String order) {

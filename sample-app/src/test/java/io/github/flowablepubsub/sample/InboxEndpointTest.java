@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -250,7 +251,7 @@ class InboxEndpointTest {
 
     private static void assertHasDocumentedFields(String response, String marker) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        assertHasFields(json.readTree(response), json.readTree(Manual.snippet("http-api.md", marker)));
+        assertHasFields(json.readTree(response), json.readTree(Manual.block("docs/http-api.md", marker)));
     }
 
     private static void assertHasFields(JsonNode actual, JsonNode documented) {

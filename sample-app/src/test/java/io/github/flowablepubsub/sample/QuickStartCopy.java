@@ -3,6 +3,7 @@ package io.github.flowablepubsub.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.net.URI;
@@ -23,8 +24,7 @@ import org.springframework.util.FileSystemUtils;
  */
 final class QuickStartCopy {
 
-    private static final Pattern STEP =
-            Pattern.compile("<!-- (add to|delete from): (\\S+) -->\\s*```\\w+\\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern STEP = Pattern.compile("(add to|delete from): (\\S+)");
     private static final Pattern STARTED =
             Pattern.compile("Tomcat started on port (\\d+).*Started Application", Pattern.DOTALL);
 
@@ -42,7 +42,7 @@ final class QuickStartCopy {
 
     QuickStartCopy(String name) throws IOException {
         folder = Path.of("target", name);
-        commands = Manual.snippet("deployment.md", "command: start").lines().toList();
+        commands = Manual.block("docs/deployment.md", "command: start").lines().toList();
         FileSystemUtils.deleteRecursively(folder);
         FileSystemUtils.copyRecursively(Path.of("../quick-start/src"), folder.resolve("src"));
         Files.copy(Path.of("../quick-start/pom.xml"), folder.resolve("pom.xml"));
@@ -53,14 +53,14 @@ final class QuickStartCopy {
      * {@code add to} or {@code delete from} comment.
      */
     void follow(String page) throws IOException {
-        List<MatchResult> steps = STEP.matcher(Files.readString(Path.of("../docs", page)))
-                .results()
+        List<Manual.Block> steps = Manual.blocks("docs/" + page).stream()
+                .filter(block -> STEP.matcher(block.marker()).matches())
                 .toList();
         assertThat(steps).as(page).isNotEmpty();
-        for (MatchResult step : steps) {
-            String file = step.group(2);
-            String block = step.group(3).replace("PROJECT", PubSubServer.PROJECT);
-            if (step.group(1).equals("delete from")) {
+        for (Manual.Block step : steps) {
+            String file = step.marker().split(": ", 2)[1];
+            String block = step.text().replace("PROJECT", PubSubServer.PROJECT) + "\n";
+            if (step.marker().startsWith("delete from")) {
                 replace(file, Pattern.quote(block), "");
             } else if (file.equals("pom.xml")) {
                 replace(file, "</dependencies>", block + "</dependencies>");

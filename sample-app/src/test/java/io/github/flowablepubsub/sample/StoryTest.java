@@ -2,6 +2,7 @@ package io.github.flowablepubsub.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -9,8 +10,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,11 +27,8 @@ class StoryTest {
         return "--spring.datasource.url=jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000";
     }
 
-    private static List<String> outputShownIn(String page) throws IOException {
-        String fence = "<!-- output: sample -->\n```\n";
-        String readme = Files.readString(Path.of(page));
-        String output = readme.substring(readme.indexOf(fence) + fence.length());
-        return output.substring(0, output.indexOf("```")).lines().toList();
+    private static List<String> outputShownIn(String page) {
+        return Manual.block(page, "output: sample").lines().toList();
     }
 
     @Test
@@ -40,8 +36,8 @@ class StoryTest {
         ConfigurableApplicationContext context = SampleApplication.builder().run(h2("defaults"));
         assertThat(output)
                 .contains("All 11 messages and 10 orders ended as they should", "Order A-1007 is open: 2 tokens wait")
+                .contains(outputShownIn("sample-app/README.md"))
                 .contains(outputShownIn("README.md"))
-                .contains(outputShownIn("../README.md"))
                 .contains("Order A-3001 is overdue at wartenAufAbschluss")
                 .containsPattern("A-2001 +ended +invoiced once +40000 ")
                 .contains("The app stays up for a look")

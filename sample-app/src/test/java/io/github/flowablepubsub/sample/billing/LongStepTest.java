@@ -3,13 +3,11 @@ package io.github.flowablepubsub.sample.billing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.lab.Manual;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,19 +21,12 @@ class LongStepTest {
 
     private static final int POSITIONS = 3200;
 
-    private static String snippet(String marker) throws Exception {
-        Matcher matcher = Pattern.compile("<!-- " + marker + " -->\n```\\w+\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/modelling.md")));
-        assertThat(matcher.find()).as(marker).isTrue();
-        return matcher.group(1);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"job", "worker"})
     void anInvoiceIsWrittenOnceEvenIfTheNodeIsKilledHalfwayThroughTheStep(String kind) throws Exception {
         String database = "mem:billing-" + kind;
         JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource("jdbc:h2:" + database + ";DB_CLOSE_DELAY=-1"));
-        jdbc.sql(snippet("sql: invoice lines")).update();
+        jdbc.sql(Manual.block("docs/modelling.md", "sql: invoice lines")).update();
         BillingNode survivor = new BillingNode("jdbc:h2:" + database, Integer.MAX_VALUE);
         survivor.engine
                 .getRepositoryService()
@@ -50,7 +41,7 @@ class LongStepTest {
                     %s
                   </process>
                 </definitions>"""
-                                .formatted(snippet("file: " + kind + ".bpmn")))
+                                .formatted(Manual.block("docs/modelling.md", "file: " + kind + ".bpmn")))
                 .deploy();
         survivor.engine
                 .getRuntimeService()

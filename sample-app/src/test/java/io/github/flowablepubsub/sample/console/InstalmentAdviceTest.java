@@ -6,7 +6,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.lab.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -407,7 +407,7 @@ class InstalmentAdviceTest extends ConsoleFixture {
     void theDocumentedApiCallMergesTheDoubleTokensOfAParallelGatewayThatRanTwice() throws IOException {
         Path source = Path.of("src/test/java", getClass().getName().replace('.', '/') + ".java");
         assertThat(Files.readString(source))
-                .containsIgnoringWhitespaces(Manual.snippet("console.md", "java: merge-tokens"));
+                .containsIgnoringWhitespaces(Manual.block("docs/console.md", "java: merge-tokens"));
         String instance = forkTwice("C-13");
         assertThat(order("C-13")).contains("console.md#doubles-that-the-console-refuses");
         long parked = publish("paid", "{'id': 'C-13', 'amount': 30}", MessageState.PARKED);

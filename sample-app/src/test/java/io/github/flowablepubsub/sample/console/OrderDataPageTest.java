@@ -7,7 +7,7 @@ import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.sample.browser.Accessibility;
 import java.io.IOException;
 import java.time.Duration;
@@ -244,7 +244,7 @@ class OrderDataPageTest extends ConsoleFixture {
     }
 
     private int undo(long row) throws IOException {
-        String statement = Manual.snippet("operations.md", "sql: undo-discard");
+        String statement = Manual.block("docs/operations.md", "sql: undo-discard");
         return app.getBean(JdbcTemplate.class).update(statement.replace("ID_ = 1", "ID_ = " + row));
     }
 

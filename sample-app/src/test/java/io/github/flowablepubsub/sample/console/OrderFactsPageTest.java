@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.sample.browser.Accessibility;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -114,9 +114,9 @@ class OrderFactsPageTest extends ConsoleFixture {
         app.getBean(SpringProcessEngineConfiguration.class).setEnableProcessDefinitionHistoryLevel(true);
         List.of("plain", "deduplicated")
                 .forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
-        String recipe = Manual.snippet("recipes.md", "file: deadline.bpmn");
+        String recipe = Manual.block("docs/recipes.md", "file: deadline.bpmn");
         String instalments = "<sequenceFlow sourceRef='start' targetRef='awaitPayment'/>"
-                + Manual.snippet("recipes.md", "file: instalments.bpmn");
+                + Manual.block("docs/recipes.md", "file: instalments.bpmn");
         app.getBean(RepositoryService.class)
                 .createDeployment()
                 .addString("order.bpmn20.xml", MODEL.formatted("order", recipe + AROUND_RECIPE))

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class SingleSignOnTest {
 
     @Test
     void theGroupsClaimGrantsReadOrWriteAccess_andTheAuditTrailNamesTheUser(@TempDir Path folder) throws Exception {
-        try (URLClassLoader manual = Manual.compile("logins.md", "java: sso", IMPORTS, folder);
+        try (URLClassLoader manual = SnippetCompiler.compile("docs/logins.md", "java: sso", IMPORTS, folder);
                 IdentityProvider provider = new IdentityProvider();
                 PubSubServer server = PubSubServer.start();
                 ConfigurableApplicationContext app =
@@ -121,9 +122,9 @@ class SingleSignOnTest {
     }
 
     private static String[] properties(IdentityProvider provider) throws IOException {
-        String login = Manual.snippet("logins.md", "properties: sso").replaceAll("https://\\S+", provider.issuer());
+        String login = Manual.block("docs/logins.md", "properties: sso").replaceAll("https://\\S+", provider.issuer());
         return Stream.of(
-                        Manual.snippet("console.md", "properties: console"),
+                        Manual.block("docs/console.md", "properties: console"),
                         login,
                         "SSO_CLIENT_SECRET=secret",
                         "flowable.pubsub.admin.show-variables=true")

@@ -7,7 +7,7 @@ import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.sample.Surroundings;
 import io.github.flowablepubsub.sample.browser.Accessibility;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -378,7 +378,7 @@ class StandstillTest extends ConsoleFixture {
     @Order(7)
     void theCurlCommandsInTheHttpApiDocsSucceedWithCsrfProtectionEnabled(@TempDir Path folder) throws Exception {
         InboxMessage message = parcel("4711", MessageState.WAITING);
-        String commands = Manual.snippet("http-api.md", "sh: http")
+        String commands = Manual.block("docs/http-api.md", "sh: http")
                 .replace("localhost:8080", host())
                 .replace("-u erika", "-u erika:letmein")
                 .replaceAll("inbox/1\\b", "inbox/" + message.id());

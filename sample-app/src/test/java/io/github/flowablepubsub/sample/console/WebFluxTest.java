@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.net.URLClassLoader;
@@ -40,7 +40,7 @@ class WebFluxTest {
     @Test
     void aDeepLinkOpensAfterTheLogin_andTheOperatorCanResumeAChannel(@TempDir Path folder) throws Exception {
         assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
-        try (URLClassLoader manual = Manual.compile("logins.md", "java: webflux", IMPORTS, folder);
+        try (URLClassLoader manual = SnippetCompiler.compile("docs/logins.md", "java: webflux", IMPORTS, folder);
                 PubSubServer server = PubSubServer.start();
                 ConfigurableApplicationContext app = ConsoleApp.run(
                         server,

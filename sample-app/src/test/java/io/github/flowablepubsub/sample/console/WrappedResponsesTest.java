@@ -3,7 +3,7 @@ package io.github.flowablepubsub.sample.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.flowablepubsub.sample.Manual;
+import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.net.URLClassLoader;
@@ -67,7 +67,7 @@ class WrappedResponsesTest {
 
     private String overviewWith(String annotation) throws Exception {
         assumeTrue(Browser.isInstalled(), "chromium and chromedriver are on the PATH");
-        try (URLClassLoader shop = Manual.compile(ADVICE.formatted(annotation), folder);
+        try (URLClassLoader shop = SnippetCompiler.compile(ADVICE.formatted(annotation), folder);
                 PubSubServer server = PubSubServer.start();
                 ConfigurableApplicationContext app = ConsoleApp.run(
                         server,

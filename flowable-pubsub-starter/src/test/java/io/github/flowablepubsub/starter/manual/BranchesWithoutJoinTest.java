@@ -1,0 +1,169 @@
+package io.github.flowablepubsub.starter.manual;
+
+import static io.github.flowablepubsub.lab.Models.flow;
+import static io.github.flowablepubsub.starter.manual.WaitingRecipe.recipe;
+import static io.github.flowablepubsub.starter.manual.WaitingRecipe.startAt;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Follows "Branches without a join" of {@code docs/modelling.md}, with Flowable's job executor. A booking's job and a
+ * cancellation end the last two branches of a called process, and neither commits before both have run.
+ */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BranchesWithoutJoinTest {
+
+    private final Billing billing = new Billing(new CopyOnWriteArrayList<>(), new AtomicInteger());
+    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("billing", billing));
+
+    /** A fake billing system that makes the transactions of its two callers overlap. */
+    public record Billing(List<Long> booked, AtomicInteger finishedBranches) {
+        public void book(String reference, long amount) {
+            booked.add(amount);
+            awaitOtherBranch();
+        }
+
+        /** Blocks the current command after its last operation, before it writes. */
+        public void awaitOtherBranch() {
+            var agenda = CommandContextUtil.getAgenda();
+            agenda.planOperation(() -> {
+                if (agenda.isEmpty()) {
+                    finishedBranches.incrementAndGet();
+                    Lab.eventually("both branches to finish", () -> finishedBranches.get() >= 2);
+                } else {
+                    awaitOtherBranch();
+                }
+            });
+        }
+    }
+
+    @BeforeAll
+    void deploy() {
+        lab.server.createTopic("payments");
+        lab.server.createSubscription("payments-sub", "payments");
+        for (String file : List.of("paymentReceived.event", "orderCancelled.event", "payments.channel")) {
+            lab.node.deployEvents(Map.of(file, Manual.block("docs/recipes.md", "file: " + file)));
+        }
+        lab.node.deployProcess(Models.chain(
+                "caller",
+                "<callActivity id=\"call\" calledElement=\"order\" flowable:inheritVariables=\"true\"/>",
+                Models.userTask("afterwards")));
+    }
+
+    @BeforeEach
+    void reset() {
+        billing.booked().clear();
+        billing.finishedBranches().set(0);
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void theRecipeForANonInterruptingEventEnds() {
+        assertThat(callerContinuesAfter(nonInterrupting())).isTrue();
+        assertThat(billing.booked()).containsExactly(30L);
+    }
+
+    @Test
+    void withSynchronousEndEventsTheRecipeNeverEnds() {
+        String model = nonInterrupting().replaceAll("(<endEvent.*) flowable:async=\"true\"", "$1");
+
+        assertThat(callerContinuesAfter(model)).isFalse();
+        assertThat(billing.booked()).containsExactly(30L);
+    }
+
+    @Test
+    void aForkWithAnAsynchronousEndEventEnds() {
+        assertThat(callerContinuesAfter(forkTo("end") + Manual.block("docs/modelling.md", "xml: async-end")))
+                .isTrue();
+        assertThat(billing.booked()).containsExactly(30L);
+    }
+
+    @Test
+    void aForkWithAJoinEnds() {
+        String join = "<parallelGateway id='join'/>";
+
+        assertThat(callerContinuesAfter(forkTo("join") + join + flow("join", "end") + "<endEvent id='end'/>"))
+                .isTrue();
+        assertThat(billing.booked()).containsExactly(30L);
+    }
+
+    private static String nonInterrupting() {
+        return startAt("fulfil")
+                + Models.userTask("fulfil")
+                + recipe("localVariables")
+                + recipe("cancel")
+                        .replace("awaitPayment", "fulfil")
+                        .replace("targetRef=\"cancelled\"", "targetRef=\"meet\"")
+                + flow("meet", "cancelled");
+    }
+
+    private static String forkTo(String last) {
+        return """
+                <startEvent id="start"/>
+                <sequenceFlow sourceRef="start" targetRef="fork"/>
+                <parallelGateway id="fork"/>
+
+                <sequenceFlow sourceRef="fork" targetRef="payment"/>
+                <receiveTask id="payment"><extensionElements>
+                  <flowable:eventType>paymentReceived</flowable:eventType>
+                  <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
+                  <flowable:eventOutParameter source="amount" target="amount"/>
+                </extensionElements></receiveTask>
+                <sequenceFlow sourceRef="payment" targetRef="book"/>
+                <serviceTask id="book" flowable:async="true" flowable:expression="${billing.book(orderId, amount)}"/>
+                <sequenceFlow sourceRef="book" targetRef="%1$s"/>
+
+                <sequenceFlow sourceRef="fork" targetRef="cancellation"/>
+                <receiveTask id="cancellation"><extensionElements>
+                  <flowable:eventType>orderCancelled</flowable:eventType>
+                  <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
+                </extensionElements></receiveTask>
+                <sequenceFlow sourceRef="cancellation" targetRef="meet"/>
+                <sequenceFlow sourceRef="meet" targetRef="%1$s"/>"""
+                .formatted(last);
+    }
+
+    /** Pays and cancels an order. The model must lead the cancellation through {@code meet}, which is added here. */
+    private boolean callerContinuesAfter(String model) {
+        lab.node.deployProcess(Models.definitions(
+                "order", model + "<serviceTask id='meet' flowable:expression='${billing.awaitOtherBranch()}'/>"));
+        String orderId = UUID.randomUUID().toString();
+        String caller = lab.startProcess("caller", Map.of("orderId", orderId));
+
+        deliver("paymentReceived", orderId);
+        Lab.eventually("the booking to finish", () -> billing.finishedBranches().get() == 1);
+        deliver("orderCancelled", orderId);
+
+        String jobs = "select (select count(*) from ACT_RU_JOB) + (select count(*) from ACT_RU_TIMER_JOB)";
+        Lab.eventually("all jobs to end", () -> lab.inbox.count(jobs) == 0);
+        return lab.tasks(caller) == 1;
+    }
+
+    private void deliver(String event, String orderId) {
+        String body = "{\"orderId\": \"%1$s\", \"reference\": \"%1$s\", \"amount\": 30}".formatted(orderId);
+        lab.inbox.messageInState(
+                lab.publish("payments", ByteString.copyFromUtf8(body), Map.of("eventType", event)), "DONE");
+    }
+}

@@ -1,0 +1,218 @@
+package io.github.flowablepubsub.starter.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Manual;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.flowable.engine.ManagementService;
+import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Runs the recipe for a payment deadline of {@code docs/recipes.md} with Flowable's job executor.
+ * {@code -Ddeadline.orders} sets how many orders meet their timers.
+ */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DeadlineRecipeTest {
+    private static final int ORDERS = Integer.getInteger("deadline.orders", 30);
+    private static final ChannelId CHANNEL = new ChannelId("payments", "");
+
+    private final PubSubServer server = PubSubServer.start();
+    private final Database database = TestDatabase.POSTGRES.create();
+    private final InboxTable inbox = new InboxTable(database);
+    private final Billing billing = new Billing(new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+    private Node node = startNode();
+
+    /** Simulates an external billing system, whose calls a rollback does not undo. */
+    public record Billing(List<String> booked, List<String> cancelled) {
+        public void book(String reference, long amount) {
+            booked.add(reference);
+        }
+
+        public void cancel(String orderId) {
+            cancelled.add(orderId);
+        }
+    }
+
+    @BeforeAll
+    void deployRecipe() throws IOException {
+        server.createTopic("payments");
+        server.createSubscription("payments-sub", "payments");
+        node.deployEvents(Map.of(
+                "paymentReceived.event", snippet("paymentReceived.event"),
+                "payments.channel", snippet("payments.channel")));
+        String start = "<startEvent id=\"start\"/>" + Models.flow("start", "awaitPayment");
+        node.deployProcess(Models.definitions("order", start + snippet("deadline.bpmn")));
+        assertThat(node.pubsub.inbox().checkModels()).isEmpty();
+    }
+
+    @AfterEach
+    void reset() {
+        billing.booked().clear();
+        billing.cancelled().clear();
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+        server.close();
+    }
+
+    @Test
+    void ordersThatWerePaidWhileTheNodeWasDownAreBookedAlthoughTheTimersGoFirst() {
+        List<String> orders = startOrders("down", ORDERS);
+        // The pause outlasts the restart, and holds the payments back until every deadline has fired.
+        node.pubsub.inbox().pause(CHANNEL, ChannelPause.Scope.CONSUMPTION, "operator", "test");
+        node.close();
+        orders.forEach(this::pay);
+        makeTimersDue();
+
+        node = startNode();
+        until("the deadlines to fire", () -> waitingAt("awaitBacklog") == ORDERS);
+        node.pubsub.inbox().resume(CHANNEL, "operator", null);
+
+        awaitEnd();
+        assertThat(billing.booked()).containsExactlyInAnyOrderElementsOf(orders);
+        assertThat(billing.cancelled()).isEmpty();
+    }
+
+    @Test
+    void anOrderThatIsPaidBeforeItsDeadlineIsBooked() {
+        pay(startOrders("early", 1).get(0));
+
+        awaitEnd();
+        assertThat(billing.booked()).containsExactly("early1");
+        assertThat(billing.cancelled()).isEmpty();
+    }
+
+    @Test
+    void aPaymentAfterTheCancellationWaitsAndAlerts() {
+        startOrders("late", 1);
+        makeTimersDue();
+        until("the deadline to fire", () -> waitingAt("awaitBacklog") == 1);
+        makeTimersDue();
+        awaitEnd();
+
+        InboxTable.Row payment = inbox.messageInState(pay("late1"), "WAITING");
+        inbox.age(payment.messageId(), Duration.ofHours(2));
+
+        until(
+                "the alert",
+                () -> database.count("FLW_PUBSUB_INBOX", "ALARMED_AT_ is not null and ID_ = " + payment.id()) == 1);
+        assertThat(billing.cancelled()).containsExactly("late1");
+        assertThat(billing.booked()).isEmpty();
+    }
+
+    /** A forgotten lock would keep an order from ending for an hour. */
+    @Test
+    void eachOrderWhosePaymentMeetsItsLastTimerIsEitherBookedOrCancelledOnce() {
+        List<String> orders = startOrders("tie", ORDERS);
+        makeTimersDue();
+        until("the deadlines to fire", () -> waitingAt("awaitBacklog") == ORDERS);
+
+        orders.forEach(this::payAsTheTimerFires);
+
+        awaitEnd();
+        assertThat(Stream.concat(billing.booked().stream(), billing.cancelled().stream()))
+                .containsExactlyInAnyOrderElementsOf(orders);
+        assertThat(
+                        database.strings(
+                                "select CORRELATION_KEY_ from FLW_PUBSUB_INBOX where STATE_ = 'DONE' and CORRELATION_KEY_ like 'tie%'"))
+                .containsExactlyInAnyOrderElementsOf(billing.booked());
+    }
+
+    private void payAsTheTimerFires(String order) {
+        ManagementService jobs = node.engine.getManagementService();
+        String timer = database.strings(
+                        "select t.ID_ from ACT_RU_TIMER_JOB t join ACT_RU_EXECUTION e on e.ID_ = t.PROCESS_INSTANCE_ID_ where e.BUSINESS_KEY_ = '"
+                                + order + "'")
+                .get(0);
+        pay(order);
+        until(
+                "the payment to be stored",
+                () -> database.count("FLW_PUBSUB_INBOX", "CORRELATION_KEY_ = '" + order + "'") == 1);
+        try {
+            jobs.moveTimerToExecutableJob(timer);
+        } catch (RuntimeException lostTheRace) {
+            // If the delivery has lost too, its retry removes the timer.
+            until(
+                    "the delivery to remove the timer",
+                    () -> database.count("ACT_RU_TIMER_JOB", "ID_ = '" + timer + "'") == 0);
+        }
+    }
+
+    private Node startNode() {
+        Node started = Node.start(database, Node.settings(server.endpoint()), engine -> {
+            engine.setBeans(Map.of("billing", billing));
+            engine.setAsyncExecutorActivate(false);
+        });
+        AsyncExecutor executor = started.engine.getProcessEngineConfiguration().getAsyncExecutor();
+        executor.setDefaultTimerJobAcquireWaitTimeInMillis(200);
+        executor.setDefaultAsyncJobAcquireWaitTimeInMillis(200);
+        executor.start();
+        return started;
+    }
+
+    private List<String> startOrders(String prefix, int count) {
+        List<String> orders =
+                IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toList();
+        orders.forEach(order ->
+                node.engine.getRuntimeService().startProcessInstanceByKey("order", order, Map.of("orderId", order)));
+        return orders;
+    }
+
+    /** The order's id serves as the payment's reference. */
+    private String pay(String order) {
+        String body = "{\"orderId\": \"%1$s\", \"reference\": \"%1$s\", \"amount\": 100}".formatted(order);
+        return server.publish("payments", body, Map.of("eventType", "paymentReceived"));
+    }
+
+    private void makeTimersDue() {
+        database.update("update ACT_RU_TIMER_JOB set DUEDATE_ = CREATE_TIME_");
+    }
+
+    private long waitingAt(String activity) {
+        return database.count("ACT_RU_EXECUTION", "ACT_ID_ = '" + activity + "'");
+    }
+
+    private void awaitEnd() {
+        until("all instances to end", () -> database.count("ACT_RU_EXECUTION", "1 = 1") == 0);
+    }
+
+    /** A job whose failure can't be recorded ends its executor thread with an exception, which fails no test. */
+    private static void until(String what, Callable<Boolean> condition) {
+        await(what)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofMinutes(1))
+                .until(condition);
+    }
+
+    private static String snippet(String file) throws IOException {
+        return Manual.block("docs/recipes.md", "file: " + file);
+    }
+}
