@@ -371,6 +371,23 @@ class DoubleBookingPageTest extends ConsoleFixture {
     }
 
     @Test
+    void overdueWaitsOfTwoProcessesAtOneActivityIdHaveTheirOwnDates() throws IOException {
+        String twin = MODEL.formatted(LOOKED_UP, "", "manualTask").replace("id=\"lookedUp\"", "id=\"twin\"");
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("twin.bpmn20.xml", twin)
+                .deploy();
+        begin(LOOKED_UP, "OLD");
+        database.update("update ACT_RU_ACTINST set START_TIME_ = timestamp '2020-06-01 12:00:00'");
+        begin("twin", "NEW");
+
+        show("/", "Overdue: lookedUp.*Overdue: lookedUp");
+
+        assertThat(texts(".problems tr"))
+                .satisfiesOnlyOnce(row -> assertThat(row).contains(" d ago"));
+    }
+
+    @Test
     void theFailingTileOfTwoReasonsIsNoLink() throws IOException {
         for (String reason : List.of("PROCESS_FAILED", "INFRASTRUCTURE_FAILED")) {
             change(
