@@ -262,7 +262,7 @@ class OperatorTasksTest extends ConsoleFixture {
         assertThat(sees("then it is parked.*Waiting with a similar key.*SO-1005.*At Await payment"))
                 .doesNotContain("SO-1015");
         isAccessible("message");
-        browser.picture("console-similar", 460);
+        browser.picture("console-similar", 392);
         press("Edit to this key: SO-1005");
         press("Preview");
         sees("Matches SO-1005 at Await payment");
