@@ -18,7 +18,7 @@ const KINDS = [
     box: "withDeliveredLater",
     name: (number) => `${count(number, "message")} that may have been sent again`,
     risk: phrase`A message is left out if a later one with its event and key was delivered. Tick the box only if they
-      are separate events, or the event is processed twice.`,
+      are separate events. A copy would be processed twice.`,
   },
 ];
 
