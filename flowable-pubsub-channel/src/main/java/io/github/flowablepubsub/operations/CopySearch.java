@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,12 +51,13 @@ final class CopySearch {
         parked.forEach((kind, messages) -> {
             RegisteredChannel channel = channels.find(kind.channel()).orElse(null);
             Set<Long> followed = followedByDelivery(session, channel, kind, messages);
+            Set<Long> repeated = deduplicates(channel) ? Set.of() : followedByAnother(messages);
             for (KeyedMatch message : messages) {
                 if (Reason.DUPLICATE_CONFLICT.name().equals(message.reason())) {
                     conflicts.add(message.id());
                 } else if (followed.contains(message.id())) {
                     deliveredLater.add(message.id());
-                } else if (mayHaveUnseenCopy(channel, message, now)) {
+                } else if (repeated.contains(message.id()) || mayHaveUnseenCopy(channel, message, now)) {
                     unchecked.add(message.id());
                 }
             }
@@ -116,6 +118,18 @@ final class CopySearch {
                 .flatMap(some ->
                         mapper.latestDelivered(some, event, kind.tenant(), kind.channel(), deduplicated).stream())
                 .toList();
+    }
+
+    /** Returns the rows whose key a later one of these messages has too. The retry would deliver both. */
+    private static Set<Long> followedByAnother(List<KeyedMatch> oldestFirst) {
+        Set<@Nullable String> laterKeys = new HashSet<>();
+        Set<Long> followed = new HashSet<>();
+        for (KeyedMatch message : Lists.reverse(oldestFirst)) {
+            if (!laterKeys.add(message.key())) {
+                followed.add(message.id());
+            }
+        }
+        return followed;
     }
 
     /** A copy can't be found without any key, or after retention has removed it at the end of the window. */

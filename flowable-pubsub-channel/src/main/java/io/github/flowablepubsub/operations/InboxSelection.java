@@ -24,8 +24,9 @@ public record InboxSelection(List<Long> ids, List<InboxCount> counts, boolean co
      * @param deliveredLater the messages after which another one with their event and correlation key was delivered.
      *     That may have been a corrected copy, or a separate event. It does not count if the channel's deduplication
      *     key tells the two cases apart
-     * @param unchecked the messages for which that is unknown: they are older than the deduplication window, or have no
-     *     correlation key on a channel without a deduplication key
+     * @param unchecked the messages for which that is unknown: they are older than the deduplication window. On a
+     *     channel without a deduplication key, also those that have no correlation key, or share it with a later parked
+     *     message of the selection
      */
     public record Copies(List<Long> conflicts, List<Long> deliveredLater, List<Long> unchecked) {}
 

@@ -94,11 +94,20 @@ public interface CopySearchContract {
         List<String> key = List.of("unchecked");
         long keyless = update(insert("completions", "PARKED", key), "CORRELATION_KEY_ = null, EVENT_KEY_ = null");
         long old = update(insert("completions", "PARKED", key), "PUBLISHED_AT_ = timestamp '2020-01-01 00:00:00'");
-        long recent = insert("completions", "PARKED", key);
+        long recent = insert("completions", "PARKED", List.of("recent"));
 
         assertThat(copies(keyless, recent).unchecked()).containsExactly(keyless, old);
         assertThat(copies(keyless, keyless).unchecked()).containsExactly(keyless);
         assertThat(copies(old, recent).unchecked()).containsExactly(old);
+    }
+
+    @Test
+    default void copiesAmongTheParkedMessagesThemselvesAreUnknown() {
+        long original = insert("completions", "PARKED", List.of("parked twice"));
+        insert("completions", "PARKED", List.of("parked once"));
+        long resent = insert("completions", "PARKED", List.of("parked twice"));
+
+        assertThat(copies(original, resent).unchecked()).containsExactly(original);
     }
 
     /** The table is scanned, unless many messages of other keys were delivered too. */

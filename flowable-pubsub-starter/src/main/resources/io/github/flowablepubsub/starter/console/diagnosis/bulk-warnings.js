@@ -43,7 +43,7 @@ export function bulkWarnings(action, kinds, unchecked = 0) {
   const warnings = [...reasons]
     .filter((reason) => Object.hasOwn(texts, reason))
     .map((reason) => [bold(`${reasonLabel(reason)}: `), texts[reason]]);
-  const sentAgain = phrase`The console can't tell whether ${count(unchecked, "message")}, without a key or too old,
+  const sentAgain = phrase`The console can't tell whether ${count(unchecked, "message")}
     ${unchecked === 1 ? "was" : "were"} sent again. Ask the publisher first, or an event may be processed twice.`;
   return unchecked > 0 ? [sentAgain, ...warnings] : warnings;
 }
