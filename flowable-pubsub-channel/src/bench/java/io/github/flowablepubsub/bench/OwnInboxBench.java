@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.fixture;
+package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.bench.EndToEndBench.Contender;
 import java.util.List;
@@ -7,9 +7,9 @@ import java.util.List;
  * Measures the throughput of a channel with a look-up, beside the same listener behind a hand-written inbox. That inbox
  * runs in two forms: with one message per transaction, and with up to ten.
  */
-final class OwnInboxFixture {
+final class OwnInboxBench {
 
-    private OwnInboxFixture() {}
+    private OwnInboxBench() {}
 
     static Report run(Postgres server) throws Exception {
         try (Scenario scenario = new Scenario(server);
