@@ -26,7 +26,7 @@ class DocumentedModelsTest {
         try (Stream<Path> files = Files.walk(Path.of("..", folder))) {
             for (Path file : files.toList()) {
                 if (file.toString().endsWith(".md")) {
-                    models.addAll(blocks(Files.readString(file)));
+                    models.addAll(Manual.codeIn(Files.readString(file), "xml"));
                 } else if (file.toString().matches(".*\\.bpmn(20\\.xml)?")) {
                     models.add(Files.readString(file));
                 }
@@ -39,7 +39,7 @@ class DocumentedModelsTest {
     }
 
     @Test
-    void theParcelsRecipeNeedsItsDataObject() throws IOException {
+    void theParcelsRecipeNeedsItsDataObject() {
         String model =
                 recipe("file: parcels.bpmn").replace("</subProcess>", recipe("xml: book-parcel") + "</subProcess>");
         assertThat(shared(model)).isEmpty();
@@ -47,18 +47,13 @@ class DocumentedModelsTest {
     }
 
     @Test
-    void theNonInterruptingRecipeNeedsItsListeners() throws IOException {
+    void theNonInterruptingRecipeNeedsItsListeners() {
         String model = recipe("file: localVariables.bpmn").replaceAll("<flowable:executionListener.*", "");
         assertThat(shared(model)).containsExactly("reference", "amount");
     }
 
-    private static String recipe(String marker) throws IOException {
-        String page = Files.readString(Path.of("../docs/recipes.md"));
-        return blocks(page.substring(page.indexOf("<!-- " + marker + " -->"))).get(0);
-    }
-
-    private static List<String> blocks(String page) {
-        return Manual.codeIn(page, "xml");
+    private static String recipe(String marker) {
+        return Manual.block("docs/recipes.md", marker);
     }
 
     private static List<String> shared(String xml) {
