@@ -124,10 +124,7 @@ final class ConsoleBench {
             monitor.check();
             return monitor.status().jobBacklog().late();
         });
-        measure("check for instances without a token", () -> {
-            monitor.checkTokens();
-            return 0;
-        });
+        measure("check for instances without a token", monitor::checkTokens);
         events.close();
     }
 
